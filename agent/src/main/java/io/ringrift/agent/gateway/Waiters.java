@@ -97,12 +97,10 @@ final class Waiters {
         }
         List<Future<LongPollResult>> told = new ArrayList<>(wanted.size());
         for (LongPollResult now : prospects.get()) {
-            told.add(
-                    now instanceof LongPollResult.Open
-                            ? join(wanted.get(told.size()), gone)
-                            : Future.succeededFuture(now));
+            Wanted one = wanted.get(told.size());
+            told.add(now instanceof LongPollResult.Open ? join(one, gone) : Future.succeededFuture(now));
+            waiting.arrived(one.request().command(), one.until(), now instanceof LongPollResult.Ask, clock.get());
         }
-        wanted.forEach(one -> waiting.waitsUntil(one.request().command(), one.until()));
         return told;
     }
 

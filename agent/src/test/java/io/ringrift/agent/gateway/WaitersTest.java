@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,31 @@ class WaitersTest {
             now.set(waits.get(i).until());
             assertThat(told.get(i).await(30, TimeUnit.SECONDS)).isInstanceOf(LongPollResult.Answered.class);
         }
+    }
+
+    @Test
+    void oneWhoIsToldToAskOnArrivalKeepsTheTurn() throws Exception {
+        apply(new Command.AcquireLock("l", "holder", 600_000));
+        Waiters onStoppedClock = new Waiters(vertx, log, () -> Duration.ZERO);
+        Command.AcquireLock first = new Command.AcquireLock("l", "first", 300);
+        List<Waiters.Wanted> message = Stream.of(first, new Command.AcquireLock("l", "second", 300))
+                .map(acquire -> new Waiters.Wanted(StateRequest.of(acquire), Duration.ofMillis(100)))
+                .toList();
+        Promise<Void> replaced = Promise.promise();
+        Future<LongPollResult> earlier =
+                onLoop(() -> onStoppedClock.await(message, replaced.future())).getFirst();
+
+        // A follower repeats its requests just as the lock is released.
+        List<Future<LongPollResult>> told = onLoop(() -> {
+            apply(new Command.ReleaseLock("l", "holder", 1));
+            replaced.complete();
+            return onStoppedClock.await(message, Promise.<Void>promise().future());
+        });
+        earlier.await(30, TimeUnit.SECONDS);
+
+        assertThat(told.getFirst().result()).isInstanceOf(LongPollResult.Ask.class);
+        assertThat(onLoop(() -> onStoppedClock.wouldOvertake(first, false))).isFalse();
+        assertThat(onLoop(told.getLast()::isComplete)).isFalse();
     }
 
     private void add(String id, int bytes) {

@@ -97,19 +97,28 @@ final class LockQueue<T> {
 
     void add(Command.AcquireLock request, T who, Duration now) {
         Line line = lines.computeIfAbsent(request.name(), name -> new Line());
-        line.places
-                .computeIfAbsent(Owner.of(request), owner -> new Place(now))
-                .requests
-                .add(who);
+        Place place = line.places.computeIfAbsent(Owner.of(request), owner -> new Place(now));
+        place.requests.add(who);
+        place.called = false;
         active.add(request.name());
         size++;
     }
 
     /** Notes when the owner's newest request ends. */
     void waitsUntil(Command.AcquireLock request, Duration until) {
-        Optional.ofNullable(lines.get(request.name()))
-                .map(line -> line.places.get(Owner.of(request)))
-                .ifPresent(place -> place.until = until);
+        placeOf(request).ifPresent(place -> place.until = until);
+    }
+
+    /** The owner was told to ask when its request arrived. It keeps its turn, as if it had been called from the queue. */
+    void calledOnArrival(Command.AcquireLock request, Duration now) {
+        placeOf(request).ifPresent(place -> {
+            place.called = true;
+            place.emptySince = now;
+        });
+    }
+
+    private Optional<Place> placeOf(Command.AcquireLock request) {
+        return Optional.ofNullable(lines.get(request.name())).map(line -> line.places.get(Owner.of(request)));
     }
 
     /** The lock was acquired, renewed or released, or it has expired. */
@@ -162,9 +171,8 @@ final class LockQueue<T> {
             if (first.isEmpty()) {
                 active.remove(lock);
             } else if (!first.get().requests.isEmpty()) {
-                boolean willAsk = !first.get().requests.stream().allMatch(gone);
+                first.get().called |= !first.get().requests.stream().allMatch(gone);
                 take(first.get(), all -> true, called, now);
-                first.get().called = willAsk;
             }
         }
         return called;
@@ -197,7 +205,6 @@ final class LockQueue<T> {
         if (place.requests.removeIf(request -> which.test(request) && into.add(request))) {
             size -= before - place.requests.size();
             place.emptySince = now;
-            place.called = false;
         }
     }
 

@@ -38,10 +38,13 @@ public final class WaitList<T> {
         }
     }
 
-    /** Notes when the sender's newest request ends, also if it was not added. */
-    public void waitsUntil(Command command, Duration until) {
+    /** Notes when the sender's newest request ends, and whether it was told to ask instead of being added. */
+    public void arrived(Command command, Duration until, boolean isCalled, Duration now) {
         if (command instanceof Command.AcquireLock acquire) {
             locks.waitsUntil(acquire, until);
+            if (isCalled && now.compareTo(until) < 0) {
+                locks.calledOnArrival(acquire, now);
+            }
         }
     }
 
