@@ -78,7 +78,8 @@ class StageZeroIT {
 
         try (var program = demo.worker("demo-1");
                 var lists = program.client().peers()) {
-            assertThat(lists.findFirst()).isPresent();
+            // A pod is a peer only while somebody reads the stream.
+            Thread.ofVirtual().start(() -> lists.forEach(System.out::println));
             String shown = await().atMost(FAILOVER).until(status, text -> text.contains("4 not among the peers"));
             assertThat(shown).containsPattern("demo-2 .*not a peer").doesNotContainPattern("demo-1 .*not a peer");
         }
