@@ -191,8 +191,9 @@ def test_the_others_know_in_time(tmp_path: Path, start: Start, programs: Program
         own.send_signal(signal.SIGCONT)
         divide(*others, own, within=2)
 
+        before = list(map(shards, (*others, own)))
         agent.send_signal(signal.SIGSTOP)
-        until("the first to drop it", lambda: sum(len(shards(it)) for it in (*others, own)) != 64)
+        until("the first to drop it", lambda: list(map(shards, (*others, own))) != before)
         until("an empty list", lambda: not shards(own), 1)
         divide(*others)
         agent.send_signal(signal.SIGCONT)
