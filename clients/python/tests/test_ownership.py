@@ -109,7 +109,8 @@ def program(tmp_path, monkeypatch):
     vars(module).get("pool", module.THREADS).shutdown()
     processes.shutdown()
     if "workers" in vars(module):
-        module.workers.terminate()
+        module.workers.close()  # `terminate` hangs if it kills a worker that is sending its result.
+        module.workers.join()
 
 
 async def soon(condition) -> None:
