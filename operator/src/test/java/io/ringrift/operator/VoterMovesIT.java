@@ -66,6 +66,35 @@ class VoterMovesIT {
         }
     }
 
+    @Test
+    void aVoterWithAVolumeStaysIfASpreadConstraintWouldRefuseItsReturn() {
+        try (KubeApi api = KubeApi.start()) {
+            api.installCrd();
+            addNode(api, "node");
+            addNode(api, "free");
+            String namespace = api.newNamespace();
+            try (var cluster = new TestCluster(api.client(), namespace, "demo");
+                    var _ = RunningOperator.in(api, namespace)) {
+                // The job keeps a proposed move visible in the status.
+                cluster.nodes.queue().give("demo-2", "train-7");
+                cluster.create("""
+                                {stage: 0, replicas: 3, consensus: {mode: raft}, disruptionBudget: false,
+                                 updateStrategy: {minReadySeconds: 0},
+                                 template: {spec: {
+                                   containers: [{name: app, image: app}],
+                                   volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],
+                                   topologySpreadConstraints: [
+                                     {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]}}}""");
+                cluster.run(3).nodes.control(cluster.port);
+                cluster.awaitStatus(
+                        "the crowded node", status -> status.placement() != null && status.consensus() != null);
+
+                assertThat(reconciled(cluster).disruptions()).isEmpty();
+                assertThat(cluster.nodes.replaced()).isEmpty();
+            }
+        }
+    }
+
     /** Returns a status that was decided after this call, with all three pods. */
     private RingRiftClusterStatus reconciled(TestCluster cluster) {
         edits++;
@@ -79,7 +108,7 @@ class VoterMovesIT {
         var node = api.client().resource("""
                 apiVersion: v1
                 kind: Node
-                metadata: {name: %s}
+                metadata: {name: %1$s, labels: {kubernetes.io/hostname: %1$s}}
                 status: {conditions: [{type: Ready, status: "True"}]}
                 """.formatted(name));
         node.create();

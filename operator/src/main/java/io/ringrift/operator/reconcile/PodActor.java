@@ -85,7 +85,7 @@ record PodActor(
         Optional<VoterMoves.Proposal> misplaced = placement
                 .filter(any -> ours)
                 .flatMap(known ->
-                        voterMoves.find(model, recorded, known, observed.seen().leader()));
+                        voterMoves.find(model, recorded, known, observed.seen().leader(), pods));
         DisruptionView view = plan.disruptions()
                 .with()
                 .model(plan.disruptions().model().with(observer.ownWorkload(observed.cluster(), context)))

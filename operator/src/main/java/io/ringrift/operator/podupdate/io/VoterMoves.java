@@ -1,5 +1,6 @@
 package io.ringrift.operator.podupdate.io;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -13,6 +14,7 @@ import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.MoveHistory;
 import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RequiredAffinity;
+import io.ringrift.operator.podupdate.SpreadConstraints;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds a voter that shares its node or zone with another and could run elsewhere. {@link MoveHistory} keeps it from
@@ -61,21 +64,29 @@ public final class VoterMoves {
 
     /** The voter to move now, if one is. */
     public Optional<Proposal> find(
-            ClusterModel model, RingRiftClusterStatus status, Placement placement, Optional<String> leader) {
+            ClusterModel model,
+            RingRiftClusterStatus status,
+            Placement placement,
+            Optional<String> leader,
+            List<Pod> members) {
         if (!placement.isCrowded()) {
             return Optional.empty();
         }
-        List<Placement.Room> rooms = nodes.schedulable().stream()
+        Map<String, Map<String, String>> labels = nodes.schedulable().stream()
                 .filter(node -> takes(node, model))
+                .collect(Collectors.toMap(NodeDirectory.Schedulable::name, NodeDirectory.Schedulable::labels));
+        List<Placement.Room> rooms = labels.entrySet().stream()
                 .map(node -> new Placement.Room(
-                        node.name(), Optional.ofNullable(node.labels().get(PodObservation.ZONE))))
+                        node.getKey(), Optional.ofNullable(node.getValue().get(PodObservation.ZONE))))
                 .toList();
         Move move = MoveHistory.move(placement, rooms, clock.instant());
         Optional<MisplacedVoter> voter = placement.misplaced(rooms, leader);
         if (voter.isPresent() && wasLeftByOlderOperator(status, placement)) {
             moved(model, move);
         }
+        var constraints = new SpreadConstraints(model.spec().template(), members, labels);
         return voter.filter(any -> history(model, status, placement).allows(move))
+                .filter(found -> !constraints.mayStrand(found.member()))
                 .map(found -> new Proposal(found, move));
     }
 
