@@ -60,26 +60,18 @@ class VoterEditsIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("long")
-    void removedVotersAreBroughtBackAndMissingDisksAreDataLoss(
-            boolean volumes, Kubernetes kubernetes, Release release) {
+    void removedVotersAreBroughtBackAndUnusedDisksAreNoLoss(boolean volumes, Kubernetes kubernetes, Release release) {
         Spec small = new Spec(4, 1, 1, List.of(), "");
         try (RingRift ring = RingRift.of(kubernetes, "voters-removed-" + volumes, NAME, FIRST.yaml(volumes))) {
             awaitSpec(ring, FIRST);
             ring.apply(small.with(2, "").yaml(volumes)).ok();
             await("the scale-in").atMost(PATIENCE).until(() -> ring.pods().size() == 1);
             ring.apply(small.yaml(volumes)).ok();
-            if (!volumes) {
-                await().atMost(PATIENCE)
-                        .untilAsserted(() -> assertThat(ring.condition("DataLoss")
-                                        .path("message")
-                                        .asText())
-                                .contains("(ring-1, ring-2)", "recoveryGeneration to 1"));
-                ring.apply(small.with(4, "recoveryGeneration: 1, ").yaml(false)).ok();
-            }
             awaitSpec(ring, small);
             assertThat(ring.kubectl("get", "events", "--field-selector=reason=VotersRecalled")
                             .ok())
                     .contains("ring-1, ring-2");
+            assertNoDataLoss(ring);
         }
     }
 
@@ -200,6 +192,10 @@ class VoterEditsIT {
         awaitSpec(ring, last);
         writer.awaitKey();
         assertThat(writer.lost()).as("the lost keys of %s", ring.fullName()).isEmpty();
+        assertNoDataLoss(ring);
+    }
+
+    private static void assertNoDataLoss(RingRift ring) {
         assertThat(ring.kubectl("get", "events", "--field-selector=reason=DataLoss", "-o", "name")
                         .ok())
                 .as("the DataLoss Events of %s", ring.fullName())
