@@ -2,7 +2,6 @@ package io.ringrift.operator.podupdate;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,10 +11,9 @@ import java.util.Map;
 /**
  * Evaluates the required topology spread constraints of a template, which are taken to select all members. Pure.
  *
- * @param template null if the user has given none
  * @param nodes the labels of the nodes that could take a member, by their names
  */
-public record SpreadConstraints(PodTemplateSpec template, List<Pod> members, Map<String, Map<String, String>> nodes) {
+public record SpreadConstraints(PodSpec template, List<Pod> members, Map<String, Map<String, String>> nodes) {
 
     /**
      * Whether the member could stay Pending for good once it is evicted. Its volume may allow only its present node or
@@ -33,11 +31,9 @@ public record SpreadConstraints(PodTemplateSpec template, List<Pod> members, Map
     }
 
     private boolean refuse(String node) {
-        return template != null
-                && template.getSpec() != null
-                && template.getSpec().getTopologySpreadConstraints().stream()
-                        .filter(constraint -> "DoNotSchedule".equals(constraint.getWhenUnsatisfiable()))
-                        .anyMatch(constraint -> isExceeded(constraint, node));
+        return template.getTopologySpreadConstraints().stream()
+                .filter(constraint -> "DoNotSchedule".equals(constraint.getWhenUnsatisfiable()))
+                .anyMatch(constraint -> isExceeded(constraint, node));
     }
 
     private boolean isExceeded(TopologySpreadConstraint constraint, String node) {

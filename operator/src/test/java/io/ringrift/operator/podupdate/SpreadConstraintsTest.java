@@ -3,7 +3,7 @@ package io.ringrift.operator.podupdate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +34,10 @@ class SpreadConstraintsTest {
     })
     void aMemberMayBeStrandedOnlyIfItHasAClaimAndCannotReturn(
             String key, Integer maxSkew, String whenUnsatisfiable, String volume, String nodes, boolean stranded) {
-        PodTemplateSpec template = Serialization.unmarshal(
-                "spec: {topologySpreadConstraints: [{topologyKey: %s, maxSkew: %d, whenUnsatisfiable: %s}]}"
+        PodSpec template = Serialization.unmarshal(
+                "topologySpreadConstraints: [{topologyKey: %s, maxSkew: %d, whenUnsatisfiable: %s}]"
                         .formatted(key, maxSkew, whenUnsatisfiable),
-                PodTemplateSpec.class);
+                PodSpec.class);
         List<Pod> members = IntStream.range(0, nodes.length())
                 .mapToObj(ordinal -> Serialization.unmarshal(
                         "metadata: {name: demo-%d}\nspec: {nodeName: %c, volumes: [{%s: {}}]}"

@@ -1,6 +1,8 @@
 package io.ringrift.operator.podupdate.io;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -72,8 +74,11 @@ public final class VoterMoves {
         if (!placement.isCrowded()) {
             return Optional.empty();
         }
+        PodSpec template = Optional.ofNullable(model.spec().template())
+                .map(PodTemplateSpec::getSpec)
+                .orElseGet(PodSpec::new);
         Map<String, Map<String, String>> labels = nodes.schedulable().stream()
-                .filter(node -> takes(node, model))
+                .filter(node -> takes(node, template))
                 .collect(Collectors.toMap(NodeDirectory.Schedulable::name, NodeDirectory.Schedulable::labels));
         List<Placement.Room> rooms = labels.entrySet().stream()
                 .map(node -> new Placement.Room(
@@ -84,7 +89,7 @@ public final class VoterMoves {
         if (voter.isPresent() && wasLeftByOlderOperator(status, placement)) {
             moved(model, move);
         }
-        var constraints = new SpreadConstraints(model.spec().template(), members, labels);
+        var constraints = new SpreadConstraints(template, members, labels);
         return voter.filter(any -> history(model, status, placement).allows(move))
                 .filter(found -> !constraints.mayStrand(found.member()))
                 .map(found -> new Proposal(found, move));
@@ -120,13 +125,11 @@ public final class VoterMoves {
                 && status.conditions().stream().anyMatch(condition -> words.equals(condition.getMessage()));
     }
 
-    private static boolean takes(NodeDirectory.Schedulable node, ClusterModel model) {
-        var template = model.spec().template();
-        var pod = template == null ? null : template.getSpec();
-        List<Toleration> tolerations = pod == null ? List.of() : pod.getTolerations();
-        Map<String, String> selector = pod == null || pod.getNodeSelector() == null ? Map.of() : pod.getNodeSelector();
+    private static boolean takes(NodeDirectory.Schedulable node, PodSpec pod) {
+        List<Toleration> tolerations = pod.getTolerations();
+        Map<String, String> selector = pod.getNodeSelector() == null ? Map.of() : pod.getNodeSelector();
         return node.labels().entrySet().containsAll(selector.entrySet())
-                && (pod == null || RequiredAffinity.allows(pod, node.name(), node.labels()))
+                && RequiredAffinity.allows(pod, node.name(), node.labels())
                 && node.taints().stream()
                         .allMatch(taint -> tolerations.stream().anyMatch(toleration -> tolerates(toleration, taint)));
     }
