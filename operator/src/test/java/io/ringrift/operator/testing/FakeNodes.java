@@ -232,17 +232,22 @@ public final class FakeNodes implements AutoCloseable {
         }
     }
 
-    /** Synchronized, because a pod that a test deletes looks evicted for a moment. */
+    /** Synchronized, because a test may delete the same pod. */
     private synchronized void replaceIfEvicted(StatefulSet workload, int ordinal, int port) {
         String name = cluster + "-" + ordinal;
         Pod pod = client.pods().inNamespace(namespace).withName(name).get();
-        if (pod == null || pod.getMetadata().getDeletionTimestamp() == null) {
+        if (pod == null || !awaitsKubelet(pod)) {
             return;
         }
         replaced.add(name);
         queue.finish(name);
         delete(ordinal);
         start(mounts(workload), ordinal, port);
+    }
+
+    /** A pod that is deleted by force is also marked for a moment, but the API server removes it by itself. */
+    private static boolean awaitsKubelet(Pod pod) {
+        return pod.isMarkedForDeletion() && pod.getMetadata().getDeletionGracePeriodSeconds() > 0;
     }
 
     private void lead() {
