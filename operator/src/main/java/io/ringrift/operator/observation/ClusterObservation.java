@@ -113,9 +113,10 @@ public record ClusterObservation(
                 : pod.trouble().or(() -> Optional.of("its pod is not ready and its agent does not answer"));
     }
 
-    /** Whether a pod has a node, and its agent does not answer. */
+    /** Whether a pod has a node, and its agent does not answer. The agent of a ready pod must have been asked. */
     public boolean mayHaveDeadNode() {
         return pods.values().stream()
+                .filter(pod -> !pod.ready() || replies.containsKey(pod.name()))
                 .anyMatch(pod -> pod.node().isPresent() && report(pod.name()).isEmpty());
     }
 

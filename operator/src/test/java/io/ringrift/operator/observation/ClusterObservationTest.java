@@ -91,6 +91,22 @@ class ClusterObservationTest {
         assertThat(seen.readyPods()).isEqualTo(2);
     }
 
+    /** Otherwise every start of the operator would begin to watch all nodes. */
+    @Test
+    void aReadyPodSuggestsADeadNodeOnlyAfterItsAgentWasAsked() {
+        var members = List.of("demo-0");
+        var ready = Map.of("demo-0", Reports.pod("demo-0"));
+        var leaving = Map.of("demo-0", Reports.leaving("demo-0"));
+        Map<String, AgentReply> silent = Map.of("demo-0", new AgentReply.Silent("nothing listens at its address"));
+
+        assertThat(new ClusterObservation(members, ready, Map.of()).mayHaveDeadNode())
+                .isFalse();
+        assertThat(new ClusterObservation(members, ready, silent).mayHaveDeadNode())
+                .isTrue();
+        assertThat(new ClusterObservation(members, leaving, Map.of()).mayHaveDeadNode())
+                .isTrue();
+    }
+
     @Test
     void viewsAgreeWhenAllHashesAreOne() {
         assertThat(three(healthy("demo-0", 1, null, 0), healthy("demo-1", 1, null, 0))
