@@ -99,7 +99,9 @@ class PeerRoutesTest {
         show("demo-0");
         assertThat(advance(500)).containsExactly(true, false, true);
         agent.dependencies.peers().stop();
-        assertThat(advance(500)).containsExactly(true, false, true, false);
+        advance(500);
+        // The event loop may serve a request before the queued stop.
+        awaitAnnouncements(true, false, true, false);
         assertThat(TestAgent.json(follow("one")).getJsonArray("peers")).isEmpty();
     }
 
