@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A release that {@code hack/released freeze} has frozen.
@@ -16,7 +14,6 @@ import java.util.stream.Collectors;
  * @param version what it calls itself
  */
 public record Released(String name, String version) {
-    /** Has one list for each kind of promise. A line begins with the name of the first release that had it. */
     public static final Path LISTS = Tools.project("e2e/src/test/resources/released");
 
     /** The oldest comes first. */
@@ -34,16 +31,6 @@ public record Released(String name, String version) {
     /** The release that {@link RollingUpgradeIT} upgrades. In a long run, {@link UpgradePageIT} covers the last one. */
     static Released toUpgrade() throws IOException {
         return "full".equals(System.getenv("RINGRIFT_TIER")) ? all().getFirst() : last();
-    }
-
-    /** The lines of a list that this release or an earlier one has promised. */
-    public Set<String> lines(String list) throws IOException {
-        List<String> names = all().stream().map(Released::name).toList();
-        return Files.readAllLines(LISTS.resolve(list + ".txt")).stream()
-                .map(line -> line.split(" ", 2))
-                .filter(parts -> names.indexOf(parts[0]) <= names.indexOf(name))
-                .map(parts -> parts[1])
-                .collect(Collectors.toSet());
     }
 
     /** Returns the path of its "sources" or "images", which the first call on a machine makes. */
