@@ -20,7 +20,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: ringrift/worker:0.10.0  # any image with Python and the package ringrift
+          image: ringrift/worker:0.11.0  # any image with Python and the package ringrift
           command:
             - python
             - -c

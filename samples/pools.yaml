@@ -27,7 +27,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: ringrift/worker:0.10.0
+          image: ringrift/worker:0.11.0
           command:
             - python
             - -c
@@ -64,7 +64,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: ringrift/worker:0.10.0
+          image: ringrift/worker:0.11.0
           command:
             - python
             - -c

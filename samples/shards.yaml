@@ -19,7 +19,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: ringrift/worker:0.10.0  # any image with Python and the package ringrift
+          image: ringrift/worker:0.11.0  # any image with Python and the package ringrift
           command:
             - python
             - -c

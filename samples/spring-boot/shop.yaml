@@ -21,7 +21,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: ringrift/shop:0.10.0
+          image: ringrift/shop:0.11.0
           ports:
             - name: web
               containerPort: 8080
