@@ -10,8 +10,6 @@ spec:
   consensus:
     leaderNeeds: ReadyWorkload
     profile: patient  # a pause or network outage of 1 s does not change the leader
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   template:
     spec:
       terminationGracePeriodSeconds: 5  # httpd ignores SIGTERM

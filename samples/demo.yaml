@@ -7,8 +7,6 @@ metadata:
 spec:
   stage: 0
   replicas: 5
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   agent:
     # Small, so that five of them and Kubernetes fit on a laptop.
     resources:

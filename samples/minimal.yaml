@@ -5,5 +5,3 @@ metadata:
   name: minimal
 spec:
   stage: 0
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups

@@ -11,8 +11,6 @@ metadata:
 spec:
   stage: 4
   replicas: 3
-  security:
-    protectReads: true
   work:
     finishWithin: 1h
 ---

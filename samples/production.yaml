@@ -9,8 +9,6 @@ spec:
   replicas: 9
   updateStrategy:
     maxUnavailable: 25%  # once the first new pod has stayed ready; voters still go one by one
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   agent:
     resources:
       requests:

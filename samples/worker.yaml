@@ -12,8 +12,6 @@ metadata:
 spec:
   stage: 4
   replicas: 3
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   template:
     metadata:
       labels:

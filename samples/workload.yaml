@@ -7,8 +7,6 @@ metadata:
 spec:
   stage: 0
   replicas: 3
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   template:
     metadata:
       labels:

@@ -8,8 +8,6 @@ spec:
   replicas: 3
   consensus:
     leaderNeeds: RunningWorkload  # another pod leads if the leader's JVM stays down
-  security:
-    protectReads: true  # other pods need the credential to read keys, work and backups
   # Leave this out in production, where each stage should prove itself for a day.
   rollout:
     soak: 0s

@@ -5,8 +5,6 @@ metadata:
 spec:
   stage: 0
   replicas: 3
-  security:
-    protectReads: true
   template:
     spec:
       containers:

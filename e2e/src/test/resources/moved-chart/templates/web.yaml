@@ -71,6 +71,5 @@ spec:
   disruptionBudget: {{ .Values.operatorsBudget }}
   rollout: {soak: 0s, verify: 1s, steps: [100%]}
   updateStrategy: {maxUnavailable: 25%, minReadySeconds: 2}
-  security: {protectReads: true}
   {{- template "pods" . }}
 {{- end }}
