@@ -12,6 +12,8 @@ const PATIENCE_MS = 60_000;
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 
+const LEAKED = "leaked value: ";
+
 export const PHONE = { width: 360, height: 740 };
 export const DESKTOP = { width: 1280, height: 900 };
 
@@ -23,7 +25,35 @@ export const launch = () =>
   });
 
 /**
- * Opens a page and has its user at work there. Fails where the page fails, breaks its own policy or asks anybody but whoever served it.
+ * Runs in the page, and logs each text or attribute into which a missing value has leaked, however briefly it is shown.
+ * Elements of the class `verbatim` hold users' JSON and output, where these words are at home.
+ * @param {string} prefix of the lines in the console
+ */
+function watchForLeakedValues(prefix) {
+  const leaked = /\b(undefined|null|NaN|Infinity|Invalid Date)\b|\[object \w+\]/;
+  /** @param {Node} node @param {boolean} deep */
+  const check = (node, deep) => {
+    const owner = node instanceof Element ? node : node.parentElement;
+    if (owner?.closest("script, style, .verbatim")) {
+      return;
+    }
+    const texts = node instanceof Element ? [...node.attributes].map(({ value }) => value) : [node.nodeValue ?? ""];
+    texts.filter((text) => leaked.test(text)).forEach((text) => console.log(`${prefix}"${text}" in #${owner?.closest("[id]")?.id ?? ""}`));
+    if (deep) {
+      node.childNodes.forEach((child) => check(child, true));
+    }
+  };
+  new MutationObserver((changes) => {
+    for (const { target, addedNodes } of changes) {
+      check(target, false);
+      addedNodes.forEach((node) => check(node, true));
+    }
+  }).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
+}
+
+/**
+ * Opens a page and has its user at work there. Fails if the page throws, shows "undefined" or the like, breaks its own policy,
+ * or asks anybody but whoever served it.
  * @param {import("playwright-core").Browser} browser
  * @param {string} url
  * @param {(page: Page) => Promise<void>} use
@@ -36,7 +66,7 @@ export async function visit(browser, url, use, options = { viewport: DESKTOP }) 
   /** @type {string[]} */
   const wrong = [];
   page.on("pageerror", (error) => wrong.push(`error: ${error.message}`));
-  page.on("console", (line) => line.text().includes("Content Security Policy") && wrong.push(line.text()));
+  page.on("console", (line) => (line.text().includes("Content Security Policy") || line.text().startsWith(LEAKED)) && wrong.push(line.text()));
   page.on("dialog", (dialog) => {
     wrong.push(`dialog: ${dialog.message()}`);
     void dialog.dismiss();
@@ -47,9 +77,12 @@ export async function visit(browser, url, use, options = { viewport: DESKTOP }) 
     }
   });
   try {
+    await page.addInitScript(watchForLeakedValues, LEAKED);
     await page.goto(url);
     await use(page);
-    assert.deepEqual(wrong, []);
+    // The console's last lines arrive before this answer.
+    await page.evaluate(() => {});
+    assert.deepEqual([...new Set(wrong)], []);
   } finally {
     await context.close();
   }
