@@ -51,8 +51,11 @@ final class Cluster {
 
     /** Returns the smallest majorities of these nodes. */
     static Stream<List<Integer>> majorities(List<Integer> nodes) {
+        return subsets(nodes).filter(subset -> subset.size() == nodes.size() / 2 + 1);
+    }
+
+    static Stream<List<Integer>> subsets(List<Integer> nodes) {
         return IntStream.range(0, 1 << nodes.size())
-                .filter(bits -> Integer.bitCount(bits) == nodes.size() / 2 + 1)
                 .mapToObj(bits -> nodes.stream()
                         .filter(node -> (bits & (1 << nodes.indexOf(node))) != 0)
                         .toList());

@@ -61,7 +61,7 @@ final class Convergence {
         }
         operator.reconcile();
         if (!cluster.journal().hasFailed()) {
-            cluster.budget().settled(operator.stage(), operator.voters());
+            cluster.budget().settled(operator.stage(), operator.voters(), workload.mayHaveStored());
         }
     }
 
@@ -77,25 +77,33 @@ final class Convergence {
         if (!recovering
                 && cluster.budget().needsRecovery(workload.mayHaveStored())
                 && cluster.living().stream().anyMatch(run -> run.view().raft().dataLost())) {
+            cluster.journal().fail(Violation.RECOVERY, "a loss is reported, and the schedule does not expect one");
             cluster.journal().note("STEP   recovering from the reported loss");
             recover();
             operator.push(cluster.members());
         }
     }
 
-    /** Below stage 4, a majority whose members reach each other must get a leader while the faults last. */
+    /** A majority whose members reach each other must get a leader while the faults last. */
     void awaitLeaderOfMajority() {
-        if (operator.stage() != Stage.RAFT
-                && Cluster.majorities(cluster.members()).anyMatch(this::areConnected)) {
+        if (hasConnectedMajority()) {
             await(PATIENCE, () -> unless(cluster.actingLeader().isPresent(), "a connected majority has no leader"));
         }
     }
 
-    private boolean areConnected(List<Integer> nodes) {
+    private boolean hasConnectedMajority() {
+        if (operator.stage() != Stage.RAFT) {
+            return Cluster.majorities(cluster.members()).anyMatch(nodes -> areConnected(nodes, Link.Layer.HTTP));
+        }
+        return Cluster.subsets(cluster.members())
+                .filter(cluster.budget()::canElect)
+                .anyMatch(nodes -> areConnected(nodes, Link.Layer.HTTP) && areConnected(nodes, Link.Layer.RAFT));
+    }
+
+    private boolean areConnected(List<Integer> nodes, Link.Layer layer) {
         return nodes.stream()
                 .allMatch(from -> cluster.isUp(from)
-                        && nodes.stream()
-                                .noneMatch(to -> cluster.network().isImpaired(new Link(Link.Layer.HTTP, from, to))));
+                        && nodes.stream().noneMatch(to -> cluster.network().isImpaired(new Link(layer, from, to))));
     }
 
     /** A fallback outlasts its cause by ten seconds, so only the end of an episode waits for this. */
@@ -105,10 +113,6 @@ final class Convergence {
                 () -> unless(
                         cluster.living().stream().map(Run::view).noneMatch(Convergence::hasFallback),
                         "a fallback is active"));
-    }
-
-    void awaitFunction() {
-        await(PATIENCE, () -> unless(workload.lead().isRunning(), "no lead function runs"));
     }
 
     private Optional<String> closedGate() {

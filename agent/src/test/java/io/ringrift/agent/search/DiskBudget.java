@@ -13,6 +13,8 @@ final class DiskBudget {
     private int fewestVoters = Cluster.MAX_MEMBERS;
     private int era;
     private boolean lostWhileRaftRan;
+    private boolean founded;
+    private boolean recovered;
 
     /** From now on, the group may have these voters. */
     synchronized void mayVote(List<Integer> voters) {
@@ -23,6 +25,18 @@ final class DiskBudget {
     /** A recovered group begins with one voter. */
     synchronized void recovering() {
         fewestVoters = 1;
+        recovered = true;
+    }
+
+    /**
+     * Whether these nodes are a majority of any voters that the group can have now. A change passes through groups between the
+     * old and the new one, and a voter that stops without a volume shrinks its group.
+     */
+    synchronized boolean canElect(List<Integer> nodes) {
+        long missing = possibleVoters.stream()
+                .filter(voter -> !nodes.contains(voter) || lostLogs.contains(voter))
+                .count();
+        return founded && !recovered && 2 * missing < fewestVoters;
     }
 
     synchronized boolean canSpare(int node, int members) {
@@ -52,10 +66,13 @@ final class DiskBudget {
         return isExceeded() ? OptionalInt.empty() : OptionalInt.of(era);
     }
 
-    synchronized void settled(Stage stage, List<Integer> voters) {
+    synchronized void settled(Stage stage, List<Integer> voters, boolean mayHaveStored) {
         lostPromises.clear();
         if (stage.raftRuns()) {
-            era += isExceeded() ? 1 : 0;
+            // Voters that stop gracefully hand the state over, so only a recovery excuses its loss.
+            era += isExceeded() && (recovered || !mayHaveStored) ? 1 : 0;
+            founded = true;
+            recovered = false;
             lostLogs.clear();
             lostWhileRaftRan = false;
             possibleVoters.retainAll(voters);

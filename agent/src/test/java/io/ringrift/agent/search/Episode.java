@@ -3,10 +3,9 @@ package io.ringrift.agent.search;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /** Takes a new cluster through one schedule. docs/internals/fault-search.md lists the steps. */
@@ -23,6 +22,9 @@ final class Episode {
     private final Convergence convergence;
     private volatile Link trapped = new Link(Link.Layer.RAFT, 0, 1);
     private boolean layersChosen;
+    private volatile long seed;
+    private volatile int stepNumber;
+    private volatile int stepOfTrap;
 
     Episode(Path directory, Journal journal) {
         this.journal = journal;
@@ -41,11 +43,15 @@ final class Episode {
             for (String step : schedule.split(";")) {
                 if (!journal.hasFailed()) {
                     journal.note("STEP " + step.strip());
+                    stepNumber++;
                     perform(new Step(step));
                 }
                 if (operator.stage().raftRuns() && !cluster.living().isEmpty()) {
                     cluster.budget().mayVote(operator.voters());
                 }
+            }
+            if (!journal.hasFailed()) {
+                disarm();
             }
             return cluster.living().stream().map(Run::describe).collect(Collectors.joining("\n"));
         } finally {
@@ -63,10 +69,9 @@ final class Episode {
             case "snapshots" -> workload.setEntriesPerSnapshot(step.number(1));
             case "idle" -> workload.setIdle(true);
             case "tolerate" -> step.constants(1, Violation.class).forEach(journal::tolerate);
-            case "lenient" -> journal.tolerate(Violation.CONFIGURATION);
+            case "seed" -> seed = Long.parseLong(step.word(1));
 
             case "stage" -> stage(Stage.parse(step.word(1)), whoOrAll(step, 2));
-            case "calmly" -> changeCalmly(Stage.parse(step.word(1)), step.number(2));
             case "voters" -> {
                 operator.setVoters(who(step.word(1)));
                 operator.push(whoOrAll(step, 2));
@@ -98,12 +103,12 @@ final class Episode {
             case "await" -> awaitTrap(step.number(1));
             case "release" -> network.releaseLateMessages();
 
-            case "sleep", "wait" -> Time.sleep(step.number(1));
+            case "sleep" -> Time.sleep(step.number(1));
             case "heal" -> heal();
             case "settle" -> settle(step.has(1) ? step.number(1) : Convergence.PATIENCE);
             case "led" -> convergence.awaitLeaderOfMajority();
-            case "working" -> awaitFunction();
             case "audit" -> {
+                convergence.awaitLeaderOfMajority();
                 workload.items().audit();
                 convergence.awaitEndOfFallbacks();
             }
@@ -127,12 +132,12 @@ final class Episode {
         List<Integer> nodes = switch (role) {
             case "all" -> cluster.members();
             case "leader" -> List.of(leader);
-            case "follower" -> anyExcept(operator.voters(), List.of(leader));
+            case "follower" -> anyExcept(operator.voters(), List.of(leader), stepNumber);
             case "acting" -> List.of(cluster.actingLeader().map(Run::node).orElse(leader));
-            case "other" -> anyExcept(cluster.members(), who("acting"));
+            case "other" -> anyExcept(cluster.members(), who("acting"), stepNumber);
             case "from" -> List.of(trapped.from());
             case "to" -> List.of(trapped.to());
-            case "third" -> anyExcept(operator.voters(), List.of(trapped.from(), trapped.to()));
+            case "third" -> anyExcept(operator.voters(), List.of(trapped.from(), trapped.to()), stepOfTrap);
             default ->
                 role.chars().mapToObj(digit -> Character.digit(digit, 10)).toList();
         };
@@ -143,18 +148,20 @@ final class Episode {
         return nodes;
     }
 
-    private List<Integer> anyExcept(List<Integer> preferred, List<Integer> excluded) {
+    /** The choice depends on the step and not on earlier choices, whose number varies with the timing. */
+    private List<Integer> anyExcept(List<Integer> preferred, List<Integer> excluded, int step) {
         List<Integer> candidates = new ArrayList<>(excluded.containsAll(preferred) ? cluster.members() : preferred);
         candidates.removeAll(excluded);
-        return List.of(candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())));
+        return List.of(candidates.get(new SplittableRandom(1_000 * seed + step).nextInt(candidates.size())));
     }
 
     /** Also asks a deposed leader that has not noticed it yet. */
     private void handOver(String role) {
         for (Run run : cluster.living()) {
             if (run.report().leads()) {
-                List<Integer> to =
-                        role.equals("follower") ? anyExcept(operator.voters(), List.of(run.node())) : who(role);
+                List<Integer> to = role.equals("follower")
+                        ? anyExcept(operator.voters(), List.of(run.node()), stepNumber)
+                        : who(role);
                 run.raftLog().handOver(Optional.of(Cluster.name(to.getFirst())), Optional.empty());
             }
         }
@@ -171,29 +178,6 @@ final class Episode {
         }
         operator.setStage(stage);
         operator.push(first);
-    }
-
-    private void awaitFunction() {
-        if (!workload.has(Workload.Client.LEAD)) {
-            workload.setClients(List.of(Workload.Client.KEYS, Workload.Client.LEAD));
-        }
-        convergence.awaitFunction();
-    }
-
-    private void changeCalmly(Stage stage, int longestGap) throws Exception {
-        awaitFunction();
-        long stops = workload.lead().stops();
-        List<Integer> order = new ArrayList<>(cluster.members());
-        Collections.shuffle(order);
-        stage(stage, List.of());
-        for (int node : order) {
-            operator.push(List.of(node));
-            Time.sleep(ThreadLocalRandom.current().nextInt(longestGap + 1));
-        }
-        settle(Convergence.PATIENCE);
-        if (workload.lead().stops() > stops) {
-            journal.fail(Violation.INTERRUPTED, "on the way to stage " + stage + ", in the order " + order);
-        }
     }
 
     private void end(String verb, List<Integer> nodes) throws Exception {
@@ -225,6 +209,8 @@ final class Episode {
 
     private void arm(Step step) {
         String target = step.word(4);
+        disarm();
+        stepOfTrap = stepNumber;
         network.arm(new Trap(
                 step.word(1),
                 step.number(2),
@@ -250,20 +236,35 @@ final class Episode {
 
     private void awaitTrap(int millis) throws InterruptedException {
         if (!network.awaitTrap(millis)) {
-            journal.coverage().count("traps not sprung");
+            missedTrap();
             trapped = new Link(
                     Link.Layer.RAFT, who("acting").getFirst(), who("follower").getFirst());
         }
     }
 
+    private void missedTrap() {
+        journal.coverage().count("traps not sprung");
+        journal.fail(Violation.MISSED_TRAP, "the trap of step " + stepOfTrap + " has not sprung");
+    }
+
+    private void disarm() {
+        if (network.disarm()) {
+            missedTrap();
+        }
+    }
+
     private void heal() throws Exception {
-        network.disarm();
+        disarm();
         network.mend(cluster.members());
         cluster.members().stream()
                 .filter(node -> cluster.syncMillis(node) > SLOWEST_HEALTHY_SYNC)
                 .forEach(node -> cluster.setSyncMillis(node, 0));
         operator.push(cluster.members());
         cluster.awaitRestarts();
+        // A node that returns could end a stall that would last if it stayed dead. Lower stages take too long for this.
+        if (operator.stage() == Stage.RAFT && !cluster.members().stream().allMatch(cluster::isUp)) {
+            convergence.awaitLeaderOfMajority();
+        }
         start(cluster.members());
     }
 

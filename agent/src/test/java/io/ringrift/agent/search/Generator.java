@@ -37,6 +37,7 @@ final class Generator {
     private Generator(long seed) {
         random = new SplittableRandom(seed);
         members = pick("012 012 01234");
+        add("seed " + seed, "tolerate missed_trap,recovery");
     }
 
     static String schedule(long seed) {

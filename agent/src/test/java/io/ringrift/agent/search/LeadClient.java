@@ -16,7 +16,6 @@ final class LeadClient {
     private final LeaderCheck leaders;
     private final Map<Integer, Long> runsUntil = new ConcurrentHashMap<>();
     private final AtomicLong tasks = new AtomicLong();
-    private final AtomicLong stops = new AtomicLong();
 
     LeadClient(Journal journal, Api api, LeaderCheck leaders) {
         this.journal = journal;
@@ -24,20 +23,11 @@ final class LeadClient {
         this.leaders = leaders;
     }
 
-    boolean isRunning() {
-        return !runsUntil.isEmpty();
-    }
-
-    long stops() {
-        return stops.get();
-    }
-
     /** Waits for leadership, and runs the function until that ends. The function needs its whole grace to stop. */
     void next(int node) {
         String task = "/leader/tasks/t" + tasks.incrementAndGet();
         renewWhileLeading(node, task);
         if (runsUntil.computeIfPresent(node, (_, until) -> Math.min(until, Time.now() + GRACE)) != null) {
-            stops.incrementAndGet();
             Time.sleep(GRACE);
             runsUntil.remove(node);
             journal.note("FUNCTION has ended on " + Cluster.name(node));

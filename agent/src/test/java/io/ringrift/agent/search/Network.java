@@ -86,13 +86,14 @@ final class Network {
     }
 
     void arm(Trap next) {
-        disarm();
         trap = Optional.of(next);
     }
 
-    void disarm() {
-        trap.ifPresent(Trap::disarm);
+    /** Returns whether a trap was still waiting for its message. */
+    boolean disarm() {
+        boolean waiting = trap.map(Trap::disarm).orElse(false);
         trap = Optional.empty();
+        return waiting;
     }
 
     boolean awaitTrap(int millis) throws InterruptedException {

@@ -48,8 +48,10 @@ final class Trap {
         return true;
     }
 
-    synchronized void disarm() {
+    /** Returns whether it had not sprung. */
+    synchronized boolean disarm() {
         remaining = 0;
+        return sprung.getCount() > 0;
     }
 
     /** Returns whether it has sprung in time. */

@@ -16,12 +16,14 @@ enum Violation {
     SINCE_EPOCH,
     /** Two {@code lead} functions overlap. */
     TWO_FUNCTIONS,
-    /** A change of stage without a fault has stopped the {@code lead} function. */
-    INTERRUPTED,
     TOKEN_FELL,
     TWO_HOLDERS,
     /** The cluster has not recovered, long after the last fault. */
     STALL,
+    /** The agents report a lost majority of disks, which only a person's recovery would end. */
+    RECOVERY,
+    /** A trap has not sprung, so the schedule has not tested what it was written for. */
+    MISSED_TRAP,
     /** An agent or its Ratis has logged an error with an unchecked exception, such as a failed assertion. */
     EXCEPTION,
     /** The schedule is invalid, or the search itself has failed. */

@@ -67,7 +67,7 @@ final class Workload {
         clients = chosen;
     }
 
-    boolean has(Client client) {
+    private boolean has(Client client) {
         return clients.contains(client);
     }
 
@@ -117,10 +117,6 @@ final class Workload {
 
     ItemClient items() {
         return items;
-    }
-
-    LeadClient lead() {
-        return lead;
     }
 
     private void store(Client client, Runnable request) {
