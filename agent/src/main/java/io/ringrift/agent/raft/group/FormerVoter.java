@@ -8,6 +8,7 @@ import io.ringrift.agent.raft.VoterStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Whether a node that is not to vote runs its peer all the same: until its group has let it go, and where the wanted voters need its log. They do where
@@ -66,12 +67,13 @@ public final class FormerVoter {
             return asks;
         }
         // Only the wanted voters are sure to speak again. What others said may be from before Raft was off.
-        boolean led = voters.stream()
-                .anyMatch(voter -> heard.getOrDefault(voter, VoterStatus.NONE).led());
+        // A dead voter's last word stays for ever, so it takes a majority of them.
+        boolean led = majoritySays(voters, heard, VoterStatus::led);
+        boolean areOn = majoritySays(voters, heard, said -> said.peer().isPresent());
         if (member || names(report.previousVoters())) {
             state = State.RUNNING;
         }
-        leaderless.look(state == State.STANDBY && !led && areOn(voters, heard), now);
+        leaderless.look(state == State.STANDBY && !led && areOn, now);
         leftOut.look(state == State.RUNNING && led && report.leader().isEmpty(), now);
         state = switch (state) {
             case RUNNING -> {
@@ -124,11 +126,11 @@ public final class FormerVoter {
                 .anyMatch(own -> own.incarnation() >= incarnation);
     }
 
-    private static boolean areOn(List<String> voters, Map<String, VoterStatus> heard) {
-        long on = voters.stream()
-                .filter(voter ->
-                        heard.getOrDefault(voter, VoterStatus.NONE).peer().isPresent())
+    private static boolean majoritySays(
+            List<String> voters, Map<String, VoterStatus> heard, Predicate<VoterStatus> claim) {
+        long agreeing = voters.stream()
+                .filter(voter -> claim.test(heard.getOrDefault(voter, VoterStatus.NONE)))
                 .count();
-        return on > voters.size() / 2;
+        return agreeing > voters.size() / 2;
     }
 }

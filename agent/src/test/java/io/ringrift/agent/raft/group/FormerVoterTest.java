@@ -62,6 +62,17 @@ class FormerVoterTest {
         assertThat(isNeeded(RaftReport.off(), false, 25)).isTrue();
     }
 
+    @Test
+    void theLastWordOfADeadLeaderDoesNotOutweighTheOtherVoters() {
+        var disk = new PeerDisk(SELF, 1, List.of());
+        var voters = List.of("n-1", "n-2", "n-3");
+        var heard = Map.of("n-1", running("n-1", true), "n-2", running("n-2", false), "n-3", running("n-3", false));
+
+        removed.isNeeded(disk, 1, voters, RaftReport.off(), heard, Duration.ZERO);
+        assertThat(removed.isNeeded(disk, 1, voters, RaftReport.off(), heard, FormerVoter.PATIENCE))
+                .isTrue();
+    }
+
     private boolean isNeeded(RaftReport report, boolean led, int second) {
         var disk = new PeerDisk(SELF, 1, List.of());
         var heard = Map.of("n-2", running("n-2", led));
