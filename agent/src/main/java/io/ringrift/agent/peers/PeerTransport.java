@@ -316,7 +316,12 @@ public final class PeerTransport {
         private boolean abandoned;
 
         private Future<HttpClientRequest> connect(RequestOptions options) {
-            return isAbandoned() ? tooLate() : client.request(options);
+            try {
+                return isAbandoned() ? tooLate() : client.request(options);
+            } catch (IllegalStateException closed) {
+                // Timers still fire between the close of the client and that of Vert.x.
+                return Future.failedFuture(new NotSent("the client is closed", NotSent.Why.NO_TIME_OR_ROOM));
+            }
         }
 
         private synchronized boolean isAbandoned() {

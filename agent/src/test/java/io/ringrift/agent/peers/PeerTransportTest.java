@@ -57,6 +57,16 @@ class PeerTransportTest {
                 .isEqualTo(MESSAGE);
     }
 
+    /** Timers still fire while the agent stops, and what they throw is logged as an error. */
+    @Test
+    void aRequestAfterTheCloseFailsWithoutThrowing() {
+        Address server = server(request -> request.response().end());
+        transport.close().await();
+        Future<?> answer = transport.exchangeDirectly(server, PeerTransport.Ask.get("/health/live"), SHORT);
+        await().until(answer::isComplete);
+        assertThat(answer.cause()).hasMessageContaining("closed");
+    }
+
     @Test
     void sendsTheCredential() {
         Address server = server(request -> request.response()
