@@ -6,8 +6,6 @@ metadata:
 spec:
   stage: 4  # The leader and the peers work at any stage. Locks and keys need 3 or 4.
   replicas: 3
-  consensus:
-    leaderNeeds: RunningWorkload  # another pod leads if the leader's JVM stays down
   # Leave this out in production, where each stage should prove itself for a day.
   rollout:
     soak: 0s

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"slices"
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
@@ -24,7 +25,7 @@ func (e *examination) leader() {
 		return
 	}
 	do := "If your program runs only on the leader, set spec.consensus.leaderNeeds: " + needs + "."
-	if set := e.resource.Spec.Consensus.LeaderNeeds; set == needs || set == "ReadyWorkload" {
+	if set := cmp.Or(e.resource.Spec.Consensus.LeaderNeeds, "RunningWorkload"); set == needs || set == "ReadyWorkload" {
 		do = "Leadership moves after 10 s, but only to a pod whose workload works; under Raft, to a voter. The Events show each attempt."
 	}
 	e.find(0, Warning, "leader", words, do)

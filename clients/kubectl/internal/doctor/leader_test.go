@@ -9,7 +9,8 @@ import (
 func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
 	const crash = "container w exited with code 1 (Error)"
 	for _, c := range []struct{ leader, needs, trouble, want string }{
-		{"demo-1", "", crash, "set spec.consensus.leaderNeeds: RunningWorkload"},
+		{"demo-1", "", crash, "only to a pod whose workload works"},
+		{"demo-1", "Agent", crash, "set spec.consensus.leaderNeeds: RunningWorkload"},
 		{"demo-1", "RunningWorkload", "", "set spec.consensus.leaderNeeds: ReadyWorkload"},
 		{"demo-1", "RunningWorkload", crash, "only to a pod whose workload works"},
 		{"demo-0", "", crash, ""},

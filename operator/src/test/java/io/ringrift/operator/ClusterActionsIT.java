@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.ringrift.operator.api.LeaderNeeds;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the fields of a cluster's spec make the operator do. {@code SpecFieldsTest} says which test has which field. */
 @ExtendWith(SharedKubeApi.class)
@@ -62,23 +61,24 @@ class ClusterActionsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AGENT")
-    void leadershipMovesToAPodThatHasWhatTheLeaderNeeds(LeaderNeeds needs) {
-        boolean othersRun = switch (needs) {
-            case AGENT, RUNNING_WORKLOAD -> false;
-            case READY_WORKLOAD -> true;
-        };
+    @CsvSource({", RunningWorkload", "ReadyWorkload, ReadyWorkload"})
+    void leadershipMovesToAPodThatHasWhatTheLeaderNeeds(String field, String needs) {
+        boolean othersRun = needs.equals("ReadyWorkload");
         run(3, othersRun ? RAFT : "stage: 0");
+        editAndAwait("{consensus: {leaderNeeds: Agent}}");
         cluster.nodes.containers(0, othersRun, false);
         cluster.nodes.containers(1, othersRun, false);
         cluster.nodes.containers(2, true, othersRun);
+        skip(Duration.ofSeconds(11));
+        skip(Duration.ofSeconds(11));
+        assertThat(cluster.nodes.agent(0).successor()).isEmpty();
 
-        editAndAwait("{consensus: {leaderNeeds: " + needs.token() + "}}");
+        editAndAwait("{consensus: {leaderNeeds: " + field + "}}");
         // No event follows, so only the operator's own timer can end the last second.
         skip(Duration.ofSeconds(9));
 
         await().until(cluster.nodes.agent(0)::successor, Optional.of("demo-2")::equals);
-        cluster.awaitEvent("LeadershipHandOver", "leaderNeeds: " + needs.token());
+        cluster.awaitEvent("LeadershipHandOver", "leaderNeeds: " + needs);
     }
 
     @Test

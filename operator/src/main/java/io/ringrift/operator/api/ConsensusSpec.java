@@ -21,7 +21,7 @@ import java.util.List;
  * @param voterNames which; never null, empty: the lowest ordinals
  * @param profile never null
  * @param recoveryGeneration never null
- * @param leaderNeeds null: only the agent
+ * @param leaderNeeds null: a running workload
  * @param fenceFloor null: none
  */
 @RecordBuilder
@@ -69,7 +69,7 @@ public record ConsensusSpec(
 
         // It has no default in the CRD, so that the digest of a resource without it stays what it was.
         @JsonPropertyDescription(
-                "What the leader's pod needs: Agent (the default), RunningWorkload or ReadyWorkload. If its containers"
+                "What the leader's pod needs: Agent, RunningWorkload (the default) or ReadyWorkload. If its containers"
                         + " have lacked this for 10 s, the operator moves leadership to a pod that has it.")
         LeaderNeeds leaderNeeds,
 
@@ -93,6 +93,6 @@ public record ConsensusSpec(
 
     /** What the leader's pod needs; never null. */
     public LeaderNeeds knownLeaderNeeds() {
-        return leaderNeeds == null ? LeaderNeeds.AGENT : leaderNeeds;
+        return leaderNeeds == null ? LeaderNeeds.RUNNING_WORKLOAD : leaderNeeds;
     }
 }

@@ -53,7 +53,10 @@ public final class LeaderPlanner {
                 .filter(name -> seen.isPresent(name) && seen.report(name).isPresent())
                 .map(seen.pods()::get)
                 .filter(pod -> !meetsNeed(pod));
-        if (leader.isEmpty() || view.drillRunning()) {
+        // If all workloads are down, an event will tell when one runs again.
+        if (leader.isEmpty()
+                || view.drillRunning()
+                || seen.pods().values().stream().noneMatch(this::meetsNeed)) {
             return new LeaderPlan(Optional.empty(), recovery(), history(lastMove));
         }
         Instant since = troubleSince.get(leader.get().uid());

@@ -37,8 +37,8 @@ final class StartedContainers {
                 : Optional.empty();
     }
 
-    private static boolean isDone(ContainerStatus initContainer) {
-        return Optional.ofNullable(initContainer.getState())
+    static boolean isDone(ContainerStatus container) {
+        return Optional.ofNullable(container.getState())
                 .map(ContainerState::getTerminated)
                 .filter(end -> end.getExitCode() == 0)
                 .isPresent();

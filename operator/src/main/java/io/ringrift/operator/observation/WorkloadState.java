@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.model.PodAgent;
@@ -10,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The state of a pod's own containers, without the agent and other init containers.
+ * The state of a pod's own containers, without the agent, other init containers, and those that have finished for good.
  *
  * @param running all run and have passed their startup probes
  * @param ready all are ready
@@ -26,6 +27,7 @@ public record WorkloadState(boolean running, boolean ready, Optional<Instant> re
         }
         List<ContainerStatus> containers = pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> !PodAgent.CONTAINER.equals(container.getName()))
+                .filter(container -> !hasFinished(pod, container))
                 .toList();
         return new WorkloadState(
                 containers.stream().map(StartedContainers::start).allMatch(Optional::isPresent),
@@ -34,5 +36,14 @@ public record WorkloadState(boolean running, boolean ready, Optional<Instant> re
                         .filter(container -> Objects.requireNonNullElse(container.getRestartCount(), 0) > 0)
                         .flatMap(container -> StartedContainers.start(container).stream())
                         .max(Comparator.naturalOrder()));
+    }
+
+    /** A container with a restart policy of its own may end normally, and then never runs again. */
+    private static boolean hasFinished(Pod pod, ContainerStatus status) {
+        return StartedContainers.isDone(status)
+                && pod.getSpec().getContainers().stream()
+                        .filter(container -> container.getName().equals(status.getName()))
+                        .map(Container::getRestartPolicy)
+                        .anyMatch(policy -> "Never".equals(policy) || "OnFailure".equals(policy));
     }
 }

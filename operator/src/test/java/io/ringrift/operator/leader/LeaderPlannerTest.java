@@ -74,6 +74,15 @@ class LeaderPlannerTest {
     }
 
     @Test
+    void whileAllWorkloadsAreDownNothingIsPolledAndTheFirstToRunLeads() {
+        run(60, (pod, at) -> WorkloadState.DOWN);
+        assertThat(recheck).isEmpty();
+
+        run(1, (pod, at) -> pod.equals("demo-2") ? UP : WorkloadState.DOWN);
+        assertThat(moves).containsExactly("60 demo-2");
+    }
+
+    @Test
     void movesBackOffIfLeadingIsWhatCrashesTheProgram() {
         run(3_600, (pod, at) -> pod.equals(leader) ? WorkloadState.DOWN : UP);
         assertThat(moves).hasSizeBetween(8, 12);
