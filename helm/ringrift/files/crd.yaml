@@ -316,8 +316,8 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   leaderNeeds:
-                    description: "What the leader's pod needs: Agent (the default),\
-                      \ RunningWorkload or ReadyWorkload. If its containers have lacked\
+                    description: "What the leader's pod needs: Agent, RunningWorkload\
+                      \ (the default) or ReadyWorkload. If its containers have lacked\
                       \ this for 10 s, the operator moves leadership to a pod that\
                       \ has it."
                     enum:
@@ -724,7 +724,8 @@ spec:
                   soak:
                     default: "24h"
                     description: "How long the current stage must be healthy before\
-                      \ the next one starts. 0s means no wait. At most 30d."
+                      \ the next one starts. Stage 1 waits only for the gates. 0s\
+                      \ means no wait. At most 30d."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:

@@ -28,9 +28,9 @@ func (r *Resource) ReturnsTo(now time.Time) int {
 	return highest
 }
 
-// Soak is how long the current stage must be healthy before the next one.
+// Soak is how long the current stage must be healthy before the next one. Stage 1 waits only for the gates.
 func (r *Resource) Soak(now time.Time) time.Duration {
-	if r.Status.Stage != nil && *r.Status.Stage < r.ReturnsTo(now) {
+	if r.Status.Stage != nil && *r.Status.Stage < max(1, r.ReturnsTo(now)) {
 		return 0
 	}
 	return Time(r.Spec.Rollout.Soak)

@@ -15,13 +15,21 @@ func (e *examination) soak() {
 	if r.Status.Stage == nil || *r.Status.Stage >= e.Stage || soak <= 0 {
 		return
 	}
-	const promote = "kubectl ringrift promote skips the rest of one soak."
+	const setting = " (spec.rollout.soak); kubectl ringrift promote skips the rest of one"
 	if former := r.ReturnsTo(now); former > *r.Status.Stage {
 		words := fmt.Sprintf("The cluster recently left stage %d, so it can return without soaks if the gates pass", former)
 		if former < e.Stage {
-			words += "; each stage above that waits for a soak of " + text.Duration(soak)
+			words += "; each stage above that waits for a soak of " + text.Duration(soak) + setting
 		}
-		e.find(1, Good, "soak", words, promote)
+		e.find(1, Good, "soak", words, "")
+		return
+	}
+	if r.Soak(now) == 0 {
+		words := "Stage 1 starts as soon as the gates pass"
+		if e.Stage > 1 {
+			words += "; each later stage waits for a soak of " + text.Duration(soak) + setting
+		}
+		e.find(1, Good, "soak", words, "")
 		return
 	}
 	healthy := time.Duration(0)
@@ -29,7 +37,7 @@ func (e *examination) soak() {
 		healthy = min(now.Sub(since.Time), soak)
 	}
 	e.find(1, Good, "soak", fmt.Sprintf("The next stage starts after this one has been healthy for %s (%s so far); each later stage has the same soak",
-		text.Duration(soak), text.Duration(healthy)), promote)
+		text.Duration(soak), text.Duration(healthy))+setting, "")
 }
 
 // soaked repeats what the soak of the present stage has counted.

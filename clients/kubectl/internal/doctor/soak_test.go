@@ -20,8 +20,8 @@ func TestAReturnHasNoSoakAndABriefVerification(t *testing.T) {
 	}{
 		{"", 4, day, 0, 10 * time.Second, "recently left stage 4, so it can return without soaks if the gates pass."},
 		{"", 2, day, 0, 10 * time.Second, "each stage above that waits for a soak of 1 d"},
-		{"", 4, 8 * day, day, 30 * time.Second, "each later stage has the same soak"},
-		{"0s", 4, 0, day, 30 * time.Second, "each later stage has the same soak"},
+		{"", 4, 8 * day, 0, 30 * time.Second, "Stage 1 starts as soon as the gates pass; each later stage waits for a soak of 1 d"},
+		{"0s", 4, 0, 0, 30 * time.Second, "each later stage waits for a soak of 1 d"},
 	} {
 		facts := healthy(t, 0)
 		facts.Stage = 4
@@ -34,6 +34,18 @@ func TestAReturnHasNoSoakAndABriefVerification(t *testing.T) {
 		}
 		if got := Draw("demo", 4, Examine(facts), text.Screen{}); !strings.Contains(got, c.words) {
 			t.Errorf("no %q in:\n%s", c.words, got)
+		}
+	}
+}
+
+func TestAStageAboveZeroSoaks(t *testing.T) {
+	facts := healthy(t, 1)
+	facts.Stage = 4
+	facts.Snapshot.Resource.Spec.Rollout.Soak = "24h"
+	got := Draw("demo", 4, Examine(facts), text.Screen{})
+	for _, words := range []string{"has been healthy for 1 d", "spec.rollout.soak", "promote"} {
+		if !strings.Contains(got, words) {
+			t.Errorf("no %q in:\n%s", words, got)
 		}
 	}
 }

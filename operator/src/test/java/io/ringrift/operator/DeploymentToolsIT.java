@@ -56,14 +56,14 @@ class DeploymentToolsIT {
 
     @Test
     void rolledOutWaitsForTheStageAndForEveryKindOfRestart() {
-        cluster.create("{stage: 0, replicas: 3, rollout: {soak: 1d}, " + TEMPLATE + "}")
+        cluster.create("{stage: 1, replicas: 3, rollout: {soak: 1d, verify: 0s}, " + TEMPLATE + "}")
                 .run(3);
         cluster.nodes.control(cluster.port);
         awaitRolledOut("AsSpecified");
 
-        cluster.edit("{stage: 1}");
+        cluster.edit("{stage: 2}");
         awaitRolledOut("Soaking");
-        cluster.edit("{stage: 0}");
+        cluster.edit("{stage: 1}");
         awaitRolledOut("AsSpecified");
 
         for (String change : List.of(

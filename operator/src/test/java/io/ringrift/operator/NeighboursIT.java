@@ -204,18 +204,21 @@ class NeighboursIT {
     @Test
     void aDirectiveThatIsKeptInGitActsOnce() {
         try (var cluster = new TestCluster(client, namespace, "gitops")
-                .create("{stage: 0, replicas: 1, rollout: {soak: 1h, verify: 0s}}")
+                .create("{stage: 1, replicas: 1, rollout: {soak: 1h, verify: 0s}}")
                 .run(1)) {
             cluster.awaitCondition("Ready", "True");
-            cluster.edit("{stage: 2}");
+            cluster.edit("{stage: 3}");
             annotate(cluster, "argocd-controller", "promote");
-            cluster.awaitStatus("one stage higher", status -> Integer.valueOf(1).equals(status.stage()));
+            cluster.awaitStatus("one stage higher", status -> Integer.valueOf(2).equals(status.stage()));
             cluster.awaitStatus(
-                    "it soaks again", status -> status.rollout().message().contains("stage 2 of 2 not before"));
+                    "it soaks again", status -> status.rollout().message().contains("stage 3 of 3 not before"));
             assertThat(cluster.get().getMetadata().getAnnotations()).containsEntry("ringrift.io/rollout", "promote");
 
             annotate(cluster, "argocd-controller", "promote 2");
-            cluster.awaitStatus("stage 2", status -> Integer.valueOf(2).equals(status.stage()));
+            cluster.awaitStatus(
+                    "the way to stage 3",
+                    status -> status.rollout().direction() != null
+                            || Integer.valueOf(3).equals(status.stage()));
         }
     }
 

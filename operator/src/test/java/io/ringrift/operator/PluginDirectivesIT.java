@@ -27,15 +27,18 @@ class PluginDirectivesIT {
                 cluster.create("{stage: 0, replicas: 3, rollout: {soak: 1h, verify: 1s}}")
                         .run(3)
                         .awaitCondition("RolledOut", "True");
-                expect("stage demo 1", 0, "1");
+                expect("stage demo 1 --wait", 0, "runs stage 1");
+                expect("stage demo 2", 0, "2");
                 expect("pause", 0, "demo paused");
                 expect("resume", 0, "demo resumed");
-                expect("abort", 0, "stays at stage 0");
-                expect("promote", 0, "is retrying stage 1");
-                expect("stage demo 1 --wait", 0, "runs stage 1");
+                expect("abort", 0, "stays at stage 1");
+                expect("promote", 0, "is retrying stage 2");
+                expect("stage demo 2 --wait", 0, "runs stage 2");
                 expect("drill rollback --yes", 0, "The drill passed");
                 expect("drill rollback --yes", 0, "The drill passed");
 
+                cluster.edit("{stage: 1, rollout: {returnWithin: 0s}}");
+                expect("stage demo 1 --wait", 0, "runs stage 1");
                 cluster.edit("{stage: 2, rollout: {prometheus: {holdWhile: up}}}");
                 expect("promote --timeout=5s", 3, "holdWhile has no answer");
                 cluster.edit("{rollout: {prometheus: null}}");

@@ -58,11 +58,11 @@ class ReleaseHealthIT {
 
     @Test
     void aReleaseWaitsForItsPodsButNotForTheSoak() throws IOException {
-        install(SOAK);
-        release(1, "app", SOAK).expect("soak");
+        install(1, "rollout: {verify: 0s}");
+        release(2, "app", SOAK).expect("soak");
 
         cluster.nodes.newPodsAreReady(false);
-        release(1, "typo", SOAK).expect("being replaced");
+        release(2, "typo", SOAK).expect("being replaced");
         await().atMost(PATIENCE)
                 .until(() -> pods("typo").size() == 1
                         && pod(pods("typo").getFirst()).get().getStatus().getPodIP() != null);
@@ -70,28 +70,28 @@ class ReleaseHealthIT {
         tools.expect("wrong image");
 
         cluster.nodes.newPodsAreReady(true);
-        release(1, "app", SOAK).expect("soak");
+        release(2, "app", SOAK).expect("soak");
         assertThat(pods("app")).hasSize(3);
     }
 
     @Tag("long")
     @Test
     void aStageIsHealthyUntilItFails() throws IOException {
-        install(SOAK);
-        release(1, "app", SOAK).expect("soak");
+        install(1, "rollout: {verify: 0s}");
+        release(2, "app", SOAK).expect("soak");
         cluster.annotate("ringrift.io/rollout", "promote");
         tools.awaitColumn("Verifying").expect("verified");
         cluster.annotate("ringrift.io/rollout", "pause");
         tools.awaitColumn("Paused");
-        release(1, "next", SOAK).expect("paused");
+        release(2, "next", SOAK).expect("paused");
         cluster.annotate("ringrift.io/rollout", "abort");
         tools.awaitColumn("Failed").expect("aborted");
-        release(1, "fixed", SOAK).expect("soak");
+        release(2, "fixed", SOAK).expect("soak");
         assertThat(pods("fixed")).hasSize(3);
-        release(0, "app", SOAK).expect("asked for");
+        release(1, "app", SOAK).expect("asked for");
 
         cluster.nodes.agents().forEach(agent -> agent.refuse("no"));
-        release(1, "app", "rollout: {soak: 0s, verify: 9m}").expect("stage failed");
+        release(2, "app", "rollout: {soak: 0s, verify: 9m}").expect("stage failed");
     }
 
     @Tag("long")
@@ -267,7 +267,11 @@ class ReleaseHealthIT {
     }
 
     private void install(String settings) throws IOException {
-        release(0, "app", settings).expect("is missing");
+        install(0, settings);
+    }
+
+    private void install(int stage, String settings) throws IOException {
+        release(stage, "app", settings).expect("is missing");
         cluster.run(3).nodes.control(cluster.port);
         tools.expect("asked for");
     }

@@ -420,15 +420,17 @@ class RolloutIT {
                         .create("{stage: 0, replicas: 3, rollout: {soak: 1h, verify: 1s, steps: ['1', '100%']}}")
                         .run(3)) {
             cluster.awaitCondition("Ready", "True");
-            cluster.edit("{stage: 2}");
-            cluster.awaitStatus("the soak", status -> status.phase() == Phase.SOAKING);
+            cluster.edit("{stage: 3}");
+            cluster.awaitStatus(
+                    "the soak of stage 1", status -> status.rollout().message().contains("not before"));
             assertThat(cluster.status().rollout().message())
-                    .matches("stage 1 of 2 not before \\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
+                    .matches(
+                            "stage 2 of 3 not before \\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ; .*rollout.soak.*promote");
 
             cluster.annotate("ringrift.io/rollout", "promote");
-            await("stage 1")
+            await("stage 2")
                     .atMost(PATIENCE)
-                    .until(() -> Integer.valueOf(1).equals(cluster.status().stage()));
+                    .until(() -> Integer.valueOf(2).equals(cluster.status().stage()));
             await("the annotation is gone").atMost(PATIENCE).until(() -> annotation(cluster) == null);
             cluster.awaitStatus("the next soak", status -> status.phase() == Phase.SOAKING);
 

@@ -26,8 +26,8 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RolloutSpec(
         @JsonPropertyDescription(
-                "How long the current stage must be healthy before the next one starts. 0s means no wait. At"
-                        + " most 30d.")
+                "How long the current stage must be healthy before the next one starts. Stage 1 waits only for the"
+                        + " gates. 0s means no wait. At most 30d.")
         @Size(max = 24) @Default("24h")
         @ValidationRule(value = Rules.SOAK, message = Rules.SOAK_MESSAGE)
         String soak,

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.rollout.Gate;
+import io.ringrift.operator.rollout.soak.SoakLimits;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
@@ -62,7 +63,7 @@ enum RolloutStanding {
         if (moves || status.stage() > spec.stage()) {
             return status.phase() == Phase.DEGRADED ? FAILED : MOVING;
         }
-        return soaks(rollout, spec, now) ? SOAKING : WAITING;
+        return soaks(status.stage(), rollout, spec, now) ? SOAKING : WAITING;
     }
 
     /** What a resource says that is refused need not even be readable. */
@@ -73,12 +74,13 @@ enum RolloutStanding {
     }
 
     /** Somebody who has to agree may take his time. */
-    private static boolean soaks(RolloutStatus rollout, RingRiftClusterSpec spec, Instant now) {
+    private static boolean soaks(int stage, RolloutStatus rollout, RingRiftClusterSpec spec, Instant now) {
         return rollout.healthySince() != null
                 && rollout.unhealthySince() == null
                 && (spec.rollout().knownHooks().gate() != null
                         || rollout.waitingFor().contains(Gate.Name.HOLD_WHILE.word())
-                        || now.isBefore(Instant.parse(rollout.healthySince())
-                                .plus(Durations.parse(spec.rollout().soak()))));
+                        || (SoakLimits.delaysNextStage(stage)
+                                && now.isBefore(Instant.parse(rollout.healthySince())
+                                        .plus(Durations.parse(spec.rollout().soak())))));
     }
 }

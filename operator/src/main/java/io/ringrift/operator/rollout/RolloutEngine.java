@@ -7,6 +7,7 @@ import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
 import io.ringrift.operator.rollout.soak.SoakInput;
+import io.ringrift.operator.rollout.soak.SoakLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -276,9 +277,8 @@ public final class RolloutEngine {
         }
         boolean promoted = spec.directive() == Directive.PROMOTE;
         // With all gates passing, only failIf keeps the soak from starting.
-        Instant until = seen.healthySince()
-                .map(since -> since.plus(returns.soak(state)))
-                .orElse(now);
+        Duration wait = SoakLimits.delaysNextStage(state.stage()) ? returns.soak(state) : Duration.ZERO;
+        Instant until = seen.healthySince().map(since -> since.plus(wait)).orElse(now);
         if (promoted || !now.isBefore(until)) {
             Optional<Gate> withheld = beforeStage(seen, next);
             if (withheld.isPresent()) {
@@ -287,7 +287,8 @@ public final class RolloutEngine {
             directiveDone |= promoted;
             return climb(goUp(seen, next));
         }
-        String message = "stage " + next + " of " + target + " not before " + wholeSecond(until) + soak.history(seen);
+        String message = "stage " + next + " of " + target + " not before " + wholeSecond(until) + soak.history(seen)
+                + "; to go on sooner, shorten spec.rollout.soak, or set the annotation ringrift.io/rollout to promote";
         return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(Duration.between(now, until)));
     }
 

@@ -18,6 +18,7 @@ class RolloutStandingTest {
             settled | {stage: 2, phase: Degraded, rollout: {}}
             settled | {stage: 2, phase: Paused, rollout: {pausedSince: '2026-01-01T11:00:00Z'}}
             soaking | {stage: 1, phase: Soaking, rollout: {healthySince: '2026-01-01T11:30:00Z'}}
+            waiting | {stage: 0, phase: Soaking, rollout: {healthySince: '2026-01-01T11:30:00Z'}}
             waiting | {stage: 1, phase: Soaking, rollout: {}}
             waiting | {stage: 1, phase: Soaking, rollout: {healthySince: '2026-01-01T11:30:00Z', unhealthySince: '2026-01-01T11:59:00Z'}}
             waiting | {stage: 1, phase: Soaking, rollout: {healthySince: '2026-01-01T10:59:00Z'}}

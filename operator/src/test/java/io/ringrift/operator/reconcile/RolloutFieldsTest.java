@@ -36,7 +36,13 @@ class RolloutFieldsTest {
         switch (field) {
             case "soak" -> {
                 start("soak: 4m");
-                assertThat(secondsUntil(() -> switched() > 0)).isBetween(220L, 255L);
+                assertThat(secondsUntil(() -> switched() > 0)).isLessThan(15L);
+                operator.until(operator::isSettled);
+                operator.edit(spec(2));
+                operator.steps(1);
+                assertThat(operator.condition("Soaked").getMessage()).contains("spec.rollout.soak", "promote");
+                assertThat(secondsUntil(() -> operator.status().rollout().direction() != null))
+                        .isBetween(215L, 255L);
             }
             case "verify" -> {
                 start("soak: 0s, verify: 2m");
@@ -89,6 +95,7 @@ class RolloutFieldsTest {
 
     private String soakRestartAfterACrash(String field) {
         start("soak: 1h, " + field);
+        operator.until(operator::isSettled);
         // An incident soon after a pod's start would count as planned.
         operator.world.now = operator.world.now.plus(Duration.ofMinutes(10));
         operator.world

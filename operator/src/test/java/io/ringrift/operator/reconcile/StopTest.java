@@ -104,14 +104,14 @@ class StopTest {
 
     @Test
     void theSoakContinuesWhereItStopped() {
-        run(0, 3, "rollout: {soak: 20m}");
-        edit(1, 3);
+        run(1, 3, "rollout: {soak: 20m}");
+        edit(2, 3);
         operator.steps(120);
-        stop(1);
+        stop(2);
         assertThat(operator.condition("Soaked").getMessage()).contains("paused", "10 min of 20 min");
 
         Instant morning = operator.world.now;
-        edit(1, 3);
+        edit(2, 3);
         operator.until(() -> operator.status().rollout().direction() != null);
         assertThat(Duration.between(morning, operator.world.now))
                 .isBetween(Duration.ofMinutes(9), Duration.ofMinutes(11));

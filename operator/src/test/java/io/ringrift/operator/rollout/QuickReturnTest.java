@@ -61,9 +61,9 @@ class QuickReturnTest {
     @Test
     void zeroTurnsItOff() {
         script.returnWithin = Duration.ZERO;
-        lower(4, 0);
+        lower(4, 1);
         script.target = 4;
-        assertThat(script.step().message()).startsWith("stage 1 of 4 not before");
+        assertThat(script.step().message()).startsWith("stage 2 of 4 not before");
     }
 
     @Test

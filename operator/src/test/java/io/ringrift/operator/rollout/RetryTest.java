@@ -17,8 +17,8 @@ class RetryTest {
 
     @BeforeEach
     void beginAStage() {
-        script.settle();
-        script.target = 1;
+        script.settleAt(1);
+        script.target = 2;
         script.until(Phase.CANARY);
     }
 
@@ -74,7 +74,7 @@ class RetryTest {
     void settingTheRunningStageHoldsItAndKeepsItsSoak() {
         abort();
         var since = script.until(Phase.DEGRADED).state().healthySince();
-        script.target = 0;
+        script.target = 1;
         edit(PodsState.OUTDATED);
         assertThat(script.step().phase()).isEqualTo(Phase.STABLE);
         assertThat(script.state.healthySince()).isPresent().isEqualTo(since);

@@ -63,13 +63,26 @@ class RolloutEngineTest {
     }
 
     @Test
+    void stageOneWaitsOnlyForTheGates() {
+        script.soak = Duration.ofDays(1);
+        script.settle();
+        script.target = 4;
+        script.agents.fallbacks.put("n-2", "port taken");
+        assertThat(script.step().message()).startsWith("stage 1 waits for a healthy cluster");
+        script.agents.fallbacks.clear();
+        assertThat(script.step().phase()).isEqualTo(Phase.CANARY);
+        script.untilMessage("stage 2 of 4 not before");
+    }
+
+    @Test
     void soakRefusesToAdvanceAndSaysUntilWhen() {
         script.soak = Duration.ofHours(1);
-        script.settle();
+        script.settleAt(1);
         Instant healthy = script.last.state().healthySince().orElseThrow();
-        script.target = 1;
+        script.target = 2;
         assertThat(script.step().phase()).isEqualTo(Phase.SOAKING);
-        assertThat(script.last.message()).contains(healthy.plus(script.soak).toString());
+        assertThat(script.last.message())
+                .contains(healthy.plus(script.soak).toString(), "spec.rollout.soak", "promote");
         script.directive = Directive.PROMOTE;
         assertThat(script.step().directiveDone()).isTrue();
         assertThat(script.last.phase()).isEqualTo(Phase.CANARY);
@@ -112,9 +125,9 @@ class RolloutEngineTest {
     @Test
     void theSoakBearsAShortTroubleAndNothingBeginsDuringIt() {
         script.soak = Duration.ofSeconds(100);
-        script.settle();
+        script.settleAt(1);
         Instant healthy = script.last.state().healthySince().orElseThrow();
-        script.target = 1;
+        script.target = 2;
         script.step();
         script.agents.fallbacks.put("n-2", "SWIM is not available: port taken");
         assertThat(script.step().message()).contains("n-2", "port taken");
@@ -130,8 +143,8 @@ class RolloutEngineTest {
     @Test
     void aLongerTroubleStartsTheSoakAnewAndIsNamed() {
         script.soak = Duration.ofSeconds(100);
-        script.settle();
-        script.target = 1;
+        script.settleAt(1);
+        script.target = 2;
         script.agents.fallbacks.put("n-2", "SWIM is not available: port taken");
         for (int i = 0; i < 15; i++) {
             script.step();

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A cluster at stage 0 with a soak of 300 s, which tolerates 30 s of trouble and five incidents. */
+/** A cluster at stage 1 with a soak of 300 s, which tolerates 30 s of trouble and five incidents. */
 class SoakTest {
     private static final Result FIRING = new Result(Outcome.SERIES, "it returns 1 series");
     private static final Result DOWN = new Result(Outcome.ERROR, "Prometheus did not answer");
@@ -30,9 +30,10 @@ class SoakTest {
     @BeforeEach
     void settle() {
         script.soak = Duration.ofMinutes(5);
-        script.settle();
+        script.settleAt(1);
+        script.story.clear();
         start = script.state.healthySince().orElseThrow();
-        script.target = 1;
+        script.target = 2;
     }
 
     @Test
@@ -51,7 +52,7 @@ class SoakTest {
             stall();
         }
         assertThat(script.story).isEmpty();
-        assertThat(script.last.message()).contains("5 incidents; n-3 was declared dead at 2026-01-01T00:01");
+        assertThat(script.last.message()).contains("5 incidents; n-3 was declared dead at 2026-01-01T00:02");
 
         stall();
         assertThat(script.story).containsExactly("SoakRestarted");
@@ -82,7 +83,8 @@ class SoakTest {
         stall();
         stall();
         trouble(1);
-        script.state = RolloutRecord.read(RingRiftClusterStatus.UNKNOWN.withRollout(recorded()), 0);
+        script.state =
+                RolloutRecord.read(RingRiftClusterStatus.UNKNOWN.withStage(1).withRollout(recorded()), 0);
         script.now = script.now.plusSeconds(150);
         script.incidents.replaceAll(seen ->
                 new Incident(seen.kind(), seen.member(), false, seen.time().plusMillis(300)));
@@ -95,7 +97,7 @@ class SoakTest {
 
     @Test
     void theLastStageIsWatchedAndNotLowered() {
-        script.settleAt(1);
+        script.settleAt(2);
         pass(300);
         assertThat(progress().hasPassed()).isTrue();
         assertThat(progress().recheck()).isEmpty();
@@ -111,7 +113,7 @@ class SoakTest {
         assertThat(progress().hasPassed()).isFalse();
         assertThat(script.story.getLast()).isEqualTo("SoakRestarted");
         assertThat(script.last.phase()).isEqualTo(Phase.STABLE);
-        assertThat(script.state.stage()).isEqualTo(1);
+        assertThat(script.state.stage()).isEqualTo(2);
     }
 
     @Test
@@ -120,7 +122,7 @@ class SoakTest {
         script.queries = new QueryResults(FIRING, Result.EMPTY);
         pass(400);
         assertThat(script.story).containsExactly("SoakRestarted");
-        assertThat(script.last.message()).isEqualTo("stage 1 waits: it returns 1 series");
+        assertThat(script.last.message()).isEqualTo("stage 2 waits: it returns 1 series");
 
         script.queries = QueryResults.NONE;
         Instant resolved = script.now;
@@ -129,7 +131,7 @@ class SoakTest {
 
         script.queries = new QueryResults(FIRING, Result.EMPTY);
         assertThat(script.until(Phase.DEGRADED).message()).contains("it returns 1 series");
-        assertThat(script.state.stage()).isZero();
+        assertThat(script.state.stage()).isEqualTo(1);
     }
 
     @Test
@@ -140,7 +142,7 @@ class SoakTest {
         script.queries = QueryResults.NONE;
         assertThat(script.step().phase()).isEqualTo(Phase.CANARY);
         script.queries = new QueryResults(Result.EMPTY, FIRING);
-        assertThat(script.until(Phase.STABLE).state().stage()).isEqualTo(1);
+        assertThat(script.until(Phase.STABLE).state().stage()).isEqualTo(2);
     }
 
     @Test
@@ -153,15 +155,15 @@ class SoakTest {
         assertThat(script.story).containsExactly("StageStarted");
         assertThat(script.last.message()).endsWith("Prometheus did not answer");
         script.queries = QueryResults.NONE;
-        script.settleAt(1);
+        script.settleAt(2);
 
         script.queries = new QueryResults(FIRING, DOWN);
-        script.settleAt(0);
+        script.settleAt(1);
     }
 
     @Test
     void timeWithoutAnAnswerDoesNotCount() {
-        script.target = 0;
+        script.target = 1;
         script.queries = QUIET;
         pass(99);
         script.queries = new QueryResults(DOWN, Result.EMPTY);
@@ -183,7 +185,8 @@ class SoakTest {
     void timeInWhichNoOperatorAskedDoesNotCount() {
         script.queries = QUIET;
         pass(101);
-        script.state = RolloutRecord.read(RingRiftClusterStatus.UNKNOWN.withRollout(recorded()), 0);
+        script.state =
+                RolloutRecord.read(RingRiftClusterStatus.UNKNOWN.withStage(1).withRollout(recorded()), 0);
         script.now = script.now.plusSeconds(999);
         script.until(Phase.CANARY);
         assertThat(script.asked).isEqualTo(start.plus(script.soak).plusSeconds(1_000));
@@ -219,7 +222,7 @@ class SoakTest {
         pass(10);
         abort();
         assertThat(script.story).containsExactly("RolloutAborted");
-        assertThat(script.last.message()).startsWith("aborted by annotation; stage 1 will not be retried");
+        assertThat(script.last.message()).startsWith("aborted by annotation; stage 2 will not be retried");
 
         script.directive = Directive.PROMOTE;
         trouble(1);
@@ -232,20 +235,20 @@ class SoakTest {
         script.directive = Directive.PAUSE;
         pass(400);
         abort();
-        assertThat(script.state.stage()).isZero();
+        assertThat(script.state.stage()).isEqualTo(1);
 
         script.specGeneration++;
-        script.settleAt(2);
-        script.target = 0;
+        script.settleAt(3);
+        script.target = 1;
         script.step();
-        script.target = 2;
+        script.target = 3;
         abort();
-        assertThat(script.state.stage()).isZero();
+        assertThat(script.state.stage()).isEqualTo(1);
     }
 
     @Test
     void abortDoesNothingToASettledCluster() {
-        script.target = 0;
+        script.target = 1;
         script.directive = Directive.ABORT;
         assertThat(script.step().phase()).isEqualTo(Phase.STABLE);
         assertThat(script.last.directiveDone()).isTrue();

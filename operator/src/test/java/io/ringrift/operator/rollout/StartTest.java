@@ -62,7 +62,7 @@ class StartTest {
         script.agents.fallbacks.clear();
         script.specGeneration++;
         script.returnWithin = Duration.ZERO;
-        assertThat(script.step().phase()).isEqualTo(Phase.SOAKING);
+        script.untilMessage("stage 2 of 4 not before");
     }
 
     @Test

@@ -10,6 +10,11 @@ public record SoakLimits(Duration length, int maxIncidents) {
         return new SoakLimits(Durations.parse(spec.soak()), spec.knownMaxIncidents());
     }
 
+    /** Stage 0 has nothing to prove, and stage 1 keeps its polling as a fallback. So stage 1 waits only for the gates. */
+    public static boolean delaysNextStage(int stage) {
+        return stage > 0;
+    }
+
     /** For how long on end a gate may fail: a node restarts, or a leader is followed by the next. */
     public Duration longestTrouble() {
         return fraction(10, Duration.ZERO, Duration.ofMinutes(5));
