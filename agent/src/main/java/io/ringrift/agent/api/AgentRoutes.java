@@ -60,6 +60,7 @@ final class AgentRoutes {
     private final SuccessionService succession;
     private final Supplier<Optional<CpuUse>> cpu;
     private final Supplier<String> dataDirectory;
+    private final Supplier<Optional<String>> storageProblem;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
         this.view = dependencies.view();
@@ -79,6 +80,7 @@ final class AgentRoutes {
         this.succession = dependencies.succession();
         this.cpu = dependencies.cpu();
         this.dataDirectory = dependencies.dataDirectory();
+        this.storageProblem = dependencies.storageProblem();
     }
 
     List<Route> table() {
@@ -152,6 +154,7 @@ final class AgentRoutes {
                 .put("faults", Documents.faults(faults.get()))
                 .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
                 .put("data_dir", dataDirectory.get())
+                .put("storage_problem", storageProblem.get().orElse(null))
                 .put("lead", JsonObject.of("leaderless_ms", lead.leaderless().toMillis(), "unfenced", lead.unfenced()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(

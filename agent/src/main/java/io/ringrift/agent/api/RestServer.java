@@ -71,7 +71,8 @@ public final class RestServer {
             RelayRoute relay,
             Supplier<Optional<CpuUse>> cpu,
             Metrics metrics,
-            Supplier<String> dataDirectory) {}
+            Supplier<String> dataDirectory,
+            Supplier<Optional<String>> storageProblem) {}
 
     private final Context context;
     private final ServerVerticle verticle;

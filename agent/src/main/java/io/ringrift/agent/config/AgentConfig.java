@@ -105,7 +105,8 @@ public record AgentConfig(
             long recoveryGeneration,
             KnownState known,
             boolean restoreFirst,
-            Optional<String> disksOf) {
+            Optional<String> disksOf,
+            StateStorage storage) {
         /** Whether a stored state relies on that node's copy, even if Raft only runs in the shadow. */
         public boolean keepsStateAt(String nodeId) {
             return enabled && known.group().isPresent() && voters.contains(nodeId);

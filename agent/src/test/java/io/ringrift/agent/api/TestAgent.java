@@ -12,6 +12,7 @@ import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.config.Secret;
+import io.ringrift.agent.config.StateStorage;
 import io.ringrift.agent.contract.AnswerCheck;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.FallbackState;
@@ -20,6 +21,7 @@ import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.disk.DiskHealth;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.gateway.StateGateway;
+import io.ringrift.agent.gateway.StorageGate;
 import io.ringrift.agent.gateway.admin.RaftOperations;
 import io.ringrift.agent.http.RouteTable;
 import io.ringrift.agent.http.connections.ConnectionGuard;
@@ -134,7 +136,8 @@ final class TestAgent implements AutoCloseable {
         viewMetrics = new ViewMetrics(metrics, view::get);
         credential = new Credential(setup.token());
         tls = setup.tlsDir().map(dir -> orClose(TlsWatch.open(vertx, dir, metrics)));
-        state = new StateGateway(vertx, view::get, now::get, raft.localLog(), peers(), "boot1");
+        var storage = new StorageGate(() -> view.get().config(), false, false);
+        state = new StateGateway(vertx, view::get, now::get, raft.localLog(), peers(), "boot1", storage);
         Context loop = ((VertxInternal) vertx).createEventLoopContext();
         dependencies = new RestServer.Dependencies(
                 view::get,
@@ -161,7 +164,8 @@ final class TestAgent implements AutoCloseable {
                 new RelayRoute(view::get, now::get, peers(), new HealthChecks(peers(), () -> true)),
                 Optional::empty,
                 metrics,
-                () -> "writable");
+                () -> "writable",
+                storage::problem);
         server = new RestServer(loop, dependencies);
         orClose(server.start());
     }
@@ -326,7 +330,8 @@ final class TestAgent implements AutoCloseable {
                         0,
                         AgentConfig.KnownState.NONE,
                         false,
-                        Optional.empty()),
+                        Optional.empty(),
+                        StateStorage.ANY),
                 Path.of("data"),
                 AgentConfig.Keep.DEFAULT,
                 AgentConfig.Output.DEFAULT,

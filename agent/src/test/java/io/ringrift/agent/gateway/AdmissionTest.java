@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.reads.ReadBarrier;
+import io.ringrift.agent.sim.Configs;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -32,7 +33,8 @@ class AdmissionTest {
             waiters,
             new AnswerLimit(vertx, () -> Duration.ZERO, log),
             new LargeResults(log),
-            request -> false);
+            request -> false,
+            new StorageGate(Configs.of("n-0")::build, false, false));
 
     @AfterEach
     void end() {

@@ -16,6 +16,7 @@ import io.ringrift.agent.config.AgentConfig.Swim;
 import io.ringrift.agent.config.AgentConfig.SwimProfile;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
+import io.ringrift.agent.config.StateStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,15 @@ public record Configs(
                 MembershipMode.HTTP,
                 ConsensusMode.BULLY,
                 new Bully(0, BullyQuorum.MAJORITY),
-                new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE, false, Optional.empty()),
+                new Raft(
+                        false,
+                        List.of(),
+                        RaftProfile.DEFAULT,
+                        0,
+                        KnownState.NONE,
+                        false,
+                        Optional.empty(),
+                        StateStorage.ANY),
                 OptionalLong.empty());
     }
 
@@ -74,14 +83,22 @@ public record Configs(
                 raft.recoveryGeneration(),
                 raft.known(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                StateStorage.ANY);
         return new Configs(
                 nodeId, host, port, peers, http, otherMembership, otherConsensus, bully, enabled, generation);
     }
 
     public Configs raft(boolean enabled, List<String> voters, long recoveryGeneration) {
         Raft other = new Raft(
-                enabled, voters, RaftProfile.DEFAULT, recoveryGeneration, raft.known(), false, Optional.empty());
+                enabled,
+                voters,
+                RaftProfile.DEFAULT,
+                recoveryGeneration,
+                raft.known(),
+                false,
+                Optional.empty(),
+                StateStorage.ANY);
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 
@@ -96,7 +113,14 @@ public record Configs(
 
     private Configs with(RaftProfile profile, KnownState state) {
         Raft other = new Raft(
-                raft.enabled(), raft.voters(), profile, raft.recoveryGeneration(), state, false, Optional.empty());
+                raft.enabled(),
+                raft.voters(),
+                profile,
+                raft.recoveryGeneration(),
+                state,
+                false,
+                Optional.empty(),
+                StateStorage.ANY);
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 

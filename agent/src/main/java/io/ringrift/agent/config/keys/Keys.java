@@ -9,6 +9,7 @@ import io.ringrift.agent.config.AgentConfig.SwimProfile;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.config.Secret;
+import io.ringrift.agent.config.StateStorage;
 import io.ringrift.agent.config.tokens.LimitedTokens;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -157,6 +158,12 @@ public final class Keys {
             Values.BOOLEAN,
             "false",
             "If true, a new replicated state refuses requests until a backup is restored.");
+    public static final Key<StateStorage> STATE_STORAGE = Key.live(
+            "RINGRIFT_STATE_STORAGE",
+            Values.oneOf(StateStorage.class),
+            "any",
+            "Where new keys, work and locks may be stored: in any data directory, only on a volume, or nowhere."
+                    + " The operator sets it.");
     public static final Key<String> RAFT_DISKS_OF = Key.fixed(
             "RINGRIFT_RAFT_DISKS_OF",
             Values.NAME_OF_CLUSTER,
@@ -284,6 +291,7 @@ public final class Keys {
             RAFT_STATE_GROUP,
             RAFT_STATE_LOST,
             RAFT_RESTORE_FIRST,
+            STATE_STORAGE,
             RAFT_DISKS_OF,
             HTTP_POLL_INTERVAL,
             HTTP_SUSPECT_AFTER,

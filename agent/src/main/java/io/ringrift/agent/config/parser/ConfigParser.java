@@ -65,7 +65,8 @@ final class ConfigParser {
                         settings.get(Keys.RAFT_STATE_LOST),
                         settings.value(Keys.FENCE_FLOOR)),
                 settings.value(Keys.RAFT_RESTORE_FIRST),
-                fixed.disksOf());
+                fixed.disksOf(),
+                settings.value(Keys.STATE_STORAGE));
         return new AgentConfig(
                 settings.get(Keys.CONFIG_GENERATION).map(OptionalLong::of).orElseGet(OptionalLong::empty),
                 fixed.nodeId(),
