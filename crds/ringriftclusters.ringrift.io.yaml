@@ -401,6 +401,11 @@ spec:
                   \ if you have your own budget for these pods: Kubernetes evicts\
                   \ no pod that two budgets select."
                 type: "boolean"
+              ephemeralState:
+                description: "If true, the cluster stores keys, work and locks without\
+                  \ volumes, and loses them with the voters' pods. A change restarts\
+                  \ nothing."
+                type: "boolean"
               membership:
                 default:
                   http:
@@ -920,9 +925,9 @@ spec:
                 minimum: 0.0
                 type: "integer"
               storage:
-                description: "A persistent volume for each agent's Raft log. If unset,\
-                  \ the log is in an emptyDir and is lost with the pod. It can be\
-                  \ added and enlarged later; other changes need status.correctable."
+                description: "A persistent volume for each agent. Keys, work and locks\
+                  \ need it, or else ephemeralState. It can be added and enlarged\
+                  \ later; other changes need status.correctable."
                 properties:
                   size:
                     anyOf:
@@ -5254,7 +5259,7 @@ spec:
                       \ when that began."
                     type: "string"
                   stateGivenUp:
-                    description: "True if the replicated state was given up, so that\
+                    description: "True if the stop ended an ephemeral state, so that\
                       \ its loss is not reported."
                     type: "boolean"
                   waitsFor:

@@ -12,6 +12,8 @@ metadata:
 spec:
   stage: 4
   replicas: 3
+  storage:
+    size: 4Gi  # keys, work and locks need a volume
   template:
     metadata:
       labels:

@@ -6,6 +6,8 @@ metadata:
 spec:
   stage: 4  # The leader and the peers work at any stage. Locks and keys need 3 or 4.
   replicas: 3
+  storage:
+    size: 4Gi  # keys, work and locks need a volume
   # Leave this out in production, where each stage should prove itself for a day.
   rollout:
     soak: 0s

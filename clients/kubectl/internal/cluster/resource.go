@@ -71,6 +71,7 @@ type Spec struct {
 	Storage *struct {
 		Size string `json:"size"`
 	} `json:"storage"`
+	EphemeralState bool `json:"ephemeralState"`
 	// Outside is nil if the cluster has no outside port.
 	Outside *struct {
 		HostNames []string `json:"hostNames"`

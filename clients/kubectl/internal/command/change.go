@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -259,7 +260,8 @@ func (a *app) examine(ctx context.Context, server *kube.Server, r *cluster.Resou
 		return err
 	}
 	findings := doctor.Examine(facts)
-	effects := stageEffects(ctx, server, r, stage)
+	// A missing volume is both a finding and an effect.
+	effects := slices.DeleteFunc(stageEffects(ctx, server, r, stage), func(effect doctor.Finding) bool { return slices.Contains(findings, effect) })
 	if format != "" {
 		if err := a.json(append(findings, effects...)); err != nil {
 			return err

@@ -23,10 +23,6 @@ func (e *examination) stateVolume() {
 	const stage = 3
 	workload := e.resource.Spec.WorkloadRef
 	switch durable := e.resource.Condition("DataDurable"); {
-	case workload.StateVolume == "":
-		e.find(stage, Warning, "disks", "The replicated state is in emptyDirs, and is lost with the voters' pods",
-			"Set spec.workloadRef.stateVolume to the name of a persistent volume of StatefulSet "+workload.Name+
-				" (operator 0.6.0 or later). If it has none, set spec.backup.")
 	case e.resource.HasVolumes():
 		e.find(stage, Good, "disks", "The agents keep the state on volume "+workload.StateVolume, "")
 	case durable != nil:

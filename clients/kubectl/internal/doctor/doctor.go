@@ -545,13 +545,12 @@ func (e *examination) disks() {
 		e.find(stage, Trouble, "disks", "Low disk space for the Raft log: "+strings.Join(short, "; "), "Expand the volumes, or delete other files on them.")
 		return
 	}
-	if e.resource.Spec.WorkloadRef != nil {
-		e.stateVolume()
+	if finding, found := withoutVolumes(e.resource); found {
+		e.findings = append(e.findings, finding)
 		return
 	}
-	if e.resource.Spec.Storage == nil {
-		e.find(stage, Warning, "disks", "Without spec.storage, the replicated state is lost with the voters' pods",
-			"If the replicated state matters, set spec.storage.size. The operator then replaces the voters one by one.")
+	if e.resource.Spec.WorkloadRef != nil {
+		e.stateVolume()
 		return
 	}
 	size, err := resource.ParseQuantity(e.resource.Spec.Storage.Size)

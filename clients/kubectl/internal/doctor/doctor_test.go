@@ -128,7 +128,7 @@ func TestFindings(t *testing.T) {
 			f.Agents[1].Status.DiskProblem = "read-only"
 			f.Agents[1].Status.Faults = []cluster.Fault{{Kind: "slow-disk", Member: "demo-1", Message: "Repair demo-1."}}
 		}},
-		{"no storage", "disks", Warning, "is lost with the voters' pods", func(f *Facts) { f.Snapshot.Resource.Spec.Storage = nil }},
+		{"no storage", "disks", Warning, "no keys, work or locks may be added", func(f *Facts) { f.Snapshot.Resource.Spec.Storage = nil }},
 		{"small storage", "disks", Warning, "100Mi may be too small", func(f *Facts) { f.Snapshot.Resource.Spec.Storage.Size = "100Mi" }},
 		{"memory", "memory", Warning, "demo-1 uses 240 MiB including mapped files, and its limit is 256 MiB", func(f *Facts) {
 			f.Agents[1].Metrics["ringrift_process_resident_memory_bytes"] = 240 << 20

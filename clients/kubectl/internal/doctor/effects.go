@@ -9,11 +9,11 @@ import (
 )
 
 // Effects lists what stops if the cluster goes down to a stage, and a narrower remedy if there is one.
-// They are warnings, because nothing may keep a cluster from a lower stage. It is empty for any other stage.
+// They are warnings, because nothing may keep a cluster from a lower stage. For any other stage, it only warns of missing volumes.
 func Effects(seen show.Snapshot, stage int) []Finding {
 	r := seen.Resource
 	if r.Status.Stage == nil || stage >= *r.Status.Stage {
-		return nil
+		return effectsOfRaising(r, stage)
 	}
 	e := &examination{Facts: Facts{Snapshot: seen, Stage: stage}, resource: r}
 	from, to := r.RunningModes(), r.ModesAt(stage)
@@ -68,7 +68,10 @@ func QueueEffects(seen show.Snapshot) []Finding {
 
 func (e *examination) risksOfASuspension() {
 	r := e.resource
-	if !r.HasVolumes() && !r.Spec.Consensus.Shadow {
+	if r.Spec.EphemeralState && !r.HasVolumes() && !r.Spec.Consensus.Shadow {
+		e.find(0, Warning, "voters", "With spec.ephemeralState, a roll or drain of these pods erases the state"+listed(r.Voters()),
+			"spec.consensus.shadow: true keeps Raft running, so that they can be replaced.")
+	} else if !r.HasVolumes() && !r.Spec.Consensus.Shadow && !storesNothing(r) {
 		fate := "If it was ever used, rolls, scale-ins and drains wait for these pods"
 		if !r.GuardsSuspension() || r.Spec.WorkloadRef != nil && r.Status.AcceptedSpec == nil {
 			fate = "A roll or drain of these pods erases it"

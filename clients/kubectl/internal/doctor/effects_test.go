@@ -23,7 +23,7 @@ func TestALowerStageSaysWhatStops(t *testing.T) {
 		{`"replicas": 3`, 3, []string{"Raft, else Bully"}, []string{"keys", "remedy"}},
 		{`"consensus": {"mode": "raft"}`, 0, []string{"polling"}, []string{"keys", "leadership"}},
 		{`"consensus": {"mode": "raft"}, "membership": {"mode": "swim"}`, 0, []string{"no effect", "SWIM and Raft"}, []string{"keys"}},
-		{`"replicas": 3`, 4, nil, []string{"What changes"}},
+		{`"storage": {}`, 4, nil, []string{"What changes"}},
 	} {
 		seen := show.Snapshot{Work: []cluster.NodeWork{{NodeID: "demo-1", Held: 2}, {NodeID: "idle"}}, Pending: 40, Pools: make([]cluster.Pool, 1)}
 		seen.Pools[0].Name = "gpu"

@@ -13,6 +13,7 @@ kind: RingRiftCluster
 metadata: {name: {{ .Release.Name }}-ring}
 spec:
   stage: {{ .Values.stage }}
+  ephemeralState: true
   rollout: {soak: {{ .Values.soak }}, verify: 1s, steps: [100%]}
   updateStrategy: {maxUnavailable: 25%}
 {{- else }}

@@ -30,7 +30,7 @@ class AddedStorageIT {
 
     @Test
     void theStateMovesOntoTheVolumesAndThenOutlivesAllPods(Kubernetes kubernetes, Release release) throws IOException {
-        ring = RingRift.of(kubernetes, "added-storage", "late", "{stage: 4, replicas: 3}");
+        ring = RingRift.of(kubernetes, "added-storage", "late", "{stage: 4, replicas: 3, ephemeralState: true}");
         ring.awaitReadyWith(PODS);
         try (var worker = ring.worker("late-0")) {
             await().atMost(PATIENCE)

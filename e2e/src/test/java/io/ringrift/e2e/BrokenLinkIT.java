@@ -19,7 +19,7 @@ class BrokenLinkIT {
 
     /** With this profile a busy machine does not move the leader away from the broken link. */
     private static final String SPEC =
-            "{stage: 3, replicas: 4, consensus: {profile: throttled}, rollout: {soak: 0s, verify: 1s}}";
+            "{stage: 3, replicas: 4, ephemeralState: true, consensus: {profile: throttled}, rollout: {soak: 0s, verify: 1s}}";
 
     @Test
     void theLinkIsBypassedAndNamedAndTheNextStageWaits(Kubernetes kubernetes, Release release) {

@@ -83,7 +83,7 @@ class BusyWorkersIT {
     /** The slow profiles keep a loaded machine from declaring a member dead, which would cost its item. */
     private static String spec(int replicas, String version) {
         return """
-                {stage: 4, replicas: %d, work: {finishWithin: 5m, protect: true},
+                {stage: 4, replicas: %d, ephemeralState: true, work: {finishWithin: 5m, protect: true},
                  membership: {profile: low-bandwidth}, consensus: {profile: throttled},
                  rollout: {soak: 0s, verify: 1s, steps: ["100%%"]}, agent: {resources: {requests: {cpu: 50m}}},
                  template: {metadata: {labels: {version: %s}}, spec: {

@@ -27,7 +27,8 @@ final class Fleet implements AutoCloseable {
 
     /** Both specs are fields in YAML's flow style. */
     Fleet(Kubernetes kubernetes, String namespace, String clusterSpec, String poolSpec) {
-        cluster = RingRift.of(kubernetes, namespace, "fleet", "{stage: 4, replicas: 3, " + clusterSpec + "}");
+        cluster = RingRift.of(
+                kubernetes, namespace, "fleet", "{stage: 4, replicas: 3, ephemeralState: true, " + clusterSpec + "}");
         String pool =
                 "{apiVersion: ringrift.io/v1alpha1, kind: RingRiftPool, metadata: {name: gpu}, spec: {cluster: fleet, "
                         + poolSpec + "}}";

@@ -26,6 +26,7 @@ class HelmReleaseIT {
             spec:
               stage: {{ .Values.stage }}
               replicas: 3
+              ephemeralState: true
               rollout: {soak: 0s, verify: 1s}
               template:
                 spec:

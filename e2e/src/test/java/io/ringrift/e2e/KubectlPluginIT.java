@@ -46,7 +46,7 @@ class KubectlPluginIT {
                 Files.exists(Tools.project("target/kubectl-ringrift")),
                 "make build leaves it out where there is no Go");
         ring = RingRift.of(given, NAMESPACE, "ring", """
-                {stage: 0, replicas: 3, consensus: {mode: raft}, agent: {resources: {requests: {cpu: 10m}}},
+                {stage: 0, replicas: 3, ephemeralState: true, consensus: {mode: raft}, agent: {resources: {requests: {cpu: 10m}}},
                  rollout: {soak: 0s, verify: 1s, steps: ["100%%"]},
                  template: {spec: {containers: [{name: worker, image: "%s", command: [sleep, "3600"], env: [{name: GREETING, value: of-the-users-own}]}]}}}
                 """.formatted(Release.image("helper")));

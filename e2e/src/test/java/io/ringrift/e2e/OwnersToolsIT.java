@@ -85,7 +85,7 @@ class OwnersToolsIT {
         awaitMessage("WorkloadAccepted", "limits.cpu=6.6");
         assertThat(ring.statefulSet().getSpec()).isEqualTo(original.getSpec());
 
-        edit("{stage: 4, agent: {resources: {limits: {cpu: 1}}}}");
+        edit("{stage: 4, ephemeralState: true, agent: {resources: {limits: {cpu: 1}}}}");
         awaitRolledOut();
         Fleet.withClient(ring, client -> client.keys().put("kept", 42));
         eventually("the state").until(() -> ring.status().has("replicatedState"));
@@ -126,7 +126,8 @@ class OwnersToolsIT {
     @Order(4)
     void aFixReachesEveryPodAfterARollbackInTheMiddleOfAnUpdate() {
         String first = ring.pod("app-2").getMetadata().getUid();
-        edit("{agent: {resources: {requests: {cpu: 110m}}}}");
+        // The operator protects a state without volumes only if its owner has not accepted a loss.
+        edit("{ephemeralState: false, agent: {resources: {requests: {cpu: 110m}}}}");
         eventually("a new pod")
                 .until(() -> !ring.pod("app-2").getMetadata().getUid().equals(first));
         edit("{stage: 2}");

@@ -42,7 +42,7 @@ class PoolIT {
 
     /** The slow profiles keep a loaded machine from declaring a member dead, which would cost its item. */
     private static final String CLUSTER = """
-            {stage: 4, replicas: 3, membership: {profile: low-bandwidth}, consensus: {profile: throttled},
+            {stage: 4, replicas: 3, ephemeralState: true, membership: {profile: low-bandwidth}, consensus: {profile: throttled},
              rollout: {soak: 0s, verify: 1s, steps: ["100%"]}, agent: {resources: {requests: {cpu: 50m}}}}""";
 
     private static final String POOL = """

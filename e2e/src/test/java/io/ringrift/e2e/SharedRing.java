@@ -36,7 +36,7 @@ record SharedRing(RingRift ring) implements AutoCloseable {
     static SharedRing start(Kubernetes kubernetes) {
         kubernetes.loadWorkerImage();
         String spec = """
-                {stage: 0, replicas: %d, rollout: {soak: 0s, verify: 1s},
+                {stage: 0, replicas: %d, ephemeralState: true, rollout: {soak: 0s, verify: 1s},
                  template: {metadata: {labels: {app: web}}, spec: {containers: [
                    {name: web, image: "%s", command: [/bin/sh, -c, %s], ports: [{containerPort: 8080}],
                     resources: {requests: {cpu: 50m}}, lifecycle: {preStop: {exec: {command: [sleep, "5"]}}},

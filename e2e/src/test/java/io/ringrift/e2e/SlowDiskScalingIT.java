@@ -38,7 +38,7 @@ class SlowDiskScalingIT {
 
     private static void run(Kubernetes kubernetes, boolean volumes) {
         String spec = "{stage: 0, replicas: 3, agent: {image: '%s'}, %s rollout: {soak: 0s, verify: 1s}}"
-                .formatted(Release.image("slow-agent"), volumes ? "storage: {size: 1Gi}," : "");
+                .formatted(Release.image("slow-agent"), volumes ? "storage: {size: 1Gi}," : "ephemeralState: true,");
         try (RingRift ring = RingRift.of(kubernetes, volumes ? "slow-volumes" : "slow-emptydirs", NAME, spec)) {
             ring.awaitReadyWith(3);
             ring.walkTo(4);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @OnKubernetes
 @Order(6)
 class StartIT {
-    private static final String SPEC = "{stage: 4, replicas: 5}";
+    private static final String SPEC = "{stage: 4, replicas: 5, ephemeralState: true}";
     private static final List<String> PODS = List.of("new-0", "new-1", "new-2", "new-3", "new-4");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 

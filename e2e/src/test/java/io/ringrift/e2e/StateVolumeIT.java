@@ -35,6 +35,7 @@ class StateVolumeIT {
     void theStateMovesOntoTheVolumesAndOutlivesASuspensionAndAllPods(Kubernetes kubernetes, Release release) {
         ring = RingRift.of(kubernetes, "state-volume", "ring", SPEC.formatted(4, ""));
         deploy(kubernetes, "state-volume", 3, "runAsUser: 0");
+        ring.patch("{ephemeralState: true}");
         awaitCondition("RolledOut", "True");
         putKey();
         inEachPod("echo mine > /data/file; chmod 600 /data/file; chmod 700 /data; chown -R 999:999 /data");

@@ -43,20 +43,20 @@ class StopIT {
     @Test
     @Tag("long")
     void aStateWithoutVolumesIsGivenUpOrGetsVolumes(Kubernetes kubernetes, Release release) {
-        try (RingRift ring = RingRift.of(kubernetes, "stop-blocked", "ring", SPEC.formatted("stage: 3, replicas: 0"))) {
+        try (RingRift ring = RingRift.of(
+                kubernetes, "stop-blocked", "ring", SPEC.formatted("stage: 3, replicas: 0, ephemeralState: true"))) {
             awaitStop(ring);
             start(ring, 4);
             var fences = new Fences(ring, "ring-0");
             assertThat(fences.awaitRise()).as("a new cluster's first token").isOne();
             try (var writer = new KeyWriter(ring.worker("ring-0"))) {
                 writer.awaitKey();
-                ring.kubectl("annotate", "rrc/ring", "ringrift.io/give-up-state=" + block(ring))
-                        .ok();
+                block(ring);
+                ring.patch("{ephemeralState: true}");
             }
             // The start meets the old pods while they end.
             await().atMost(PATIENCE).until(() -> ring.statefulSet().getSpec().getReplicas() == 0);
             start(ring, 3);
-            // Nothing is stored on this day, so its stop needs no consent.
             scale(ring, 0);
             awaitStop(ring);
             start(ring, 3);
@@ -75,13 +75,12 @@ class StopIT {
         }
     }
 
-    /** Returns the value that gives up the state. */
-    private static String block(RingRift ring) {
+    private static void block(RingRift ring) {
+        ring.patch("{ephemeralState: false}");
         scale(ring, 0);
         await().atMost(PATIENCE)
                 .until(() -> ring.condition("Stalled").path("message").asText().contains("add spec.storage")
                         && ring.pods().size() == 3);
-        return ring.status().at("/stop/since").asText();
     }
 
     private static void awaitStop(RingRift ring) {

@@ -63,7 +63,7 @@ class SuspensionIT {
         var pool = RingRift.lives(cluster.poolPods());
         String node = cluster.poolPods().getFirst().getSpec().getNodeName();
 
-        cluster.patch("{stage: 0, template: {metadata: {labels: {version: second}}}}");
+        cluster.patch("{stage: 0, ephemeralState: false, template: {metadata: {labels: {version: second}}}}");
         eventually("who was busy")
                 .until(() -> cluster.status().at("/suspension/busy").size() == WORKERS);
         eventually("what waits")
@@ -94,7 +94,7 @@ class SuspensionIT {
         // The template is taken back once the queue is on, because other tests cover that roll.
         cluster.edit(4);
         awaitCondition("QueueSuspended", "False");
-        cluster.patch("{template: {metadata: {labels: {version: null}}}}");
+        cluster.patch("{ephemeralState: true, template: {metadata: {labels: {version: null}}}}");
         ITEMS.forEach(fleet::release);
 
         ShellWorker.assertEachRanOnce(cluster, cluster.leader(), ITEMS.size(), Duration.ofMinutes(2));
@@ -104,24 +104,16 @@ class SuspensionIT {
     @Tag("long")
     @Test
     @Order(2)
-    void aRepairedAgentArrivesInPlaceAndTheShadowCarriesTheStateThroughARoll(Release release) {
+    void theShadowCarriesTheStateThroughARoll(Release release) {
         fleet.awaitRolledOut();
         Map<String, String> before = uids();
-        // Another name of the same image, which the nodes have.
-        String image = "docker.io/" + Release.image("agent");
 
-        cluster.edit(2);
+        cluster.patch("{stage: 2, ephemeralState: false}");
         eventually("the voters' answer")
                 .until(() -> cluster.status().at("/suspension/busyKnown").asBoolean());
         release.kill();
-        cluster.patch("{agent: {image: '" + image + "'}}");
-        eventually("three restarted agents")
-                .until(() -> cluster.pods().stream()
-                        .allMatch(pod -> pod.getStatus()
-                                        .getInitContainerStatuses()
-                                        .getFirst()
-                                        .getRestartCount()
-                                == 1));
+        cluster.patch("{template: {metadata: {labels: {version: third}}}}");
+        awaitMessage("PodsUpdated", "spec.consensus.shadow");
         assertThat(uids()).isEqualTo(before);
         assertThat(before.keySet()).noneMatch(cluster::evict);
 

@@ -39,7 +39,7 @@ class TracerIT {
                     .getLocation()
                     .toString())
             .getPath();
-    private static final String SPEC = "{stage: 0, replicas: 3, rollout: {soak: 0s, verify: 1s},"
+    private static final String SPEC = "{stage: 0, replicas: 3, ephemeralState: true, rollout: {soak: 0s, verify: 1s},"
             + " backup: {schedule: '0 3 1 1 *', claimName: backups}}";
     private static final String CLAIM = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups},"
             + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 200Mi}}}}";

@@ -114,7 +114,7 @@ class UpgradePageIT {
                         .contains(job.pod() + " may finish work item " + job.id()));
 
         long revisions = revisionsOfTheAdopted();
-        adopted.setAgentImage(image);
+        adopted.patch("{ephemeralState: true, agent: {image: '" + image + "'}}");
         awaitRolledOut(adopted);
         assertThat(adopted.podsWith(image)).as(step).isEqualTo(PODS);
 

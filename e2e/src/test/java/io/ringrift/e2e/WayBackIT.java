@@ -26,7 +26,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WayBackIT {
     private static final String NAMESPACE = "way-back";
-    private static final String COMMON = "stage: 4, rollout: {verify: 1s}, agent: {resources: {requests: {cpu: 50m}}}";
+    private static final String COMMON =
+            "stage: 4, ephemeralState: true, rollout: {verify: 1s}, agent: {resources: {requests: {cpu: 50m}}}";
     private static final String WRONG = "none.invalid/none:1";
     /** Another name of the same image, which the nodes have. */
     private static final String REPAIRED = "docker.io/" + Release.image("agent");
@@ -38,6 +39,8 @@ class WayBackIT {
             spec:
               replicas: 3
               serviceName: theirs
+              volumeClaimTemplates:
+                - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
               selector: {matchLabels: {app: theirs}}
               template:
                 metadata: {labels: {app: theirs}}
@@ -98,6 +101,9 @@ class WayBackIT {
                 .forEach(name -> stage(name, 0, "--wait", "--timeout=60s").ok());
         assertThat(stage("ours", 1).err()).contains("512m");
 
+        // Both get volumes, so their pods must stay until the state can move there.
+        ours.patch("{storage: {size: 1Gi}}");
+        adopted.patch("{workloadRef: {stateVolume: data}}");
         patchBoth("{stage: 0, agent: {image: '" + WRONG + "', resources: {limits: null}}}");
         awaitMessage("Degraded", "image " + WRONG);
         patchBoth("{agent: {image: '" + REPAIRED + "'}}");

@@ -170,7 +170,7 @@ class ClusterActionsIT {
         cluster.awaitCondition("QueueSuspended", "True");
         skip(Duration.ofMinutes(1));
 
-        cluster.edit("{agent: {image: repaired}}");
+        cluster.edit("{agent: {image: repaired}, storage: {size: 1Gi}}");
         awaitAgentInTemplate("repaired");
         observeTemplate("first", "second");
 

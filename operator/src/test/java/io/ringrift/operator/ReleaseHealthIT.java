@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftClusterStatus;
-import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.testing.FakePoolNodes;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
@@ -231,7 +230,7 @@ class ReleaseHealthIT {
         cluster.awaitCondition("RolledOut", "True");
         tools.spec(spec + ", replicas: 0").expect("would lose");
 
-        cluster.annotate(SuspensionStatus.GIVE_UP, cluster.status().stop().since());
+        tools.spec(spec + ", replicas: 0, ephemeralState: true");
         await().atMost(PATIENCE).until(() -> cluster.workload().get().getSpec().getReplicas() == 0);
         cluster.nodes.delete(0);
         tools.awaitColumn("Complete").expect("scaled to zero");

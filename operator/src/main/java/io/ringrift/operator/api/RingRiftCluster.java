@@ -103,17 +103,6 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
                 .toList();
     }
 
-    /** The value of the annotation that gives up a suspended state. */
-    public Optional<String> givenUp() {
-        return Optional.ofNullable(getMetadata().getAnnotations())
-                .map(annotations -> annotations.get(SuspensionStatus.GIVE_UP));
-    }
-
-    /** Whether the user has given up the state of that suspension. */
-    public boolean givesUp(SuspensionStatus suspension) {
-        return givenUp().filter(suspension.since()::equals).isPresent();
-    }
-
     /** Whether the spec asks the operator to remove all pods. */
     public boolean wantsStop() {
         return getSpec().replicas() == 0 && getSpec().workloadRef() == null;

@@ -42,6 +42,7 @@ import java.util.Optional;
  * @param service null: the defaults
  * @param outside null: no outside port
  * @param updateStrategy null: the defaults
+ * @param ephemeralState null: false
  */
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -90,9 +91,8 @@ public record RingRiftClusterSpec(
         @ValidationRule(value = Rules.VOTER_NAMES_COUNT, message = Rules.VOTER_NAMES_COUNT_MESSAGE)
         ConsensusSpec consensus,
 
-        @JsonPropertyDescription(
-                "A persistent volume for each agent's Raft log. If unset, the log is in an emptyDir and is"
-                        + " lost with the pod. It can be added and enlarged later; other changes need status.correctable.")
+        @JsonPropertyDescription("A persistent volume for each agent. Keys, work and locks need it, or else"
+                + " ephemeralState. It can be added and enlarged later; other changes need status.correctable.")
         StorageSpec storage,
 
         @JsonPropertyDescription("How the operator changes the stage.")
@@ -160,7 +160,12 @@ public record RingRiftClusterSpec(
         @JsonPropertyDescription("How quickly pods are replaced after a change of the template. A change restarts"
                 + " nothing, and applies to a roll that is under way. Not allowed with workloadRef.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        UpdateStrategySpec updateStrategy)
+        UpdateStrategySpec updateStrategy,
+
+        @JsonPropertyDescription("If true, the cluster stores keys, work and locks without volumes, and loses them"
+                + " with the voters' pods. A change restarts nothing.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        Boolean ephemeralState)
         implements RingRiftClusterSpecBuilder.With {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
@@ -193,6 +198,21 @@ public record RingRiftClusterSpec(
     /** Whether Raft's log is meant to be on persistent volumes, the operator's or the owner's. */
     public boolean persistsState() {
         return storage != null || stateVolume().isPresent();
+    }
+
+    /** Whether the owner allows a state without volumes. */
+    public boolean allowsEphemeralState() {
+        return Boolean.TRUE.equals(ephemeralState);
+    }
+
+    /** Whether the state may end with its pods. One that is on its way to volumes may not. */
+    public boolean acceptsLoss() {
+        return allowsEphemeralState() && !persistsState();
+    }
+
+    /** The field that gives this cluster volumes. */
+    public String volumeField() {
+        return workloadRef == null ? "spec.storage" : "spec.workloadRef.stateVolume";
     }
 
     /** The settings for work items, with defaults if the resource has none. */

@@ -17,7 +17,7 @@ public record StopStatus(
         @JsonPropertyDescription("What the stop or the start waits for, other than the members' jobs.")
         String waitsFor,
 
-        @JsonPropertyDescription("True if the replicated state was given up, so that its loss is not reported.")
+        @JsonPropertyDescription("True if the stop ended an ephemeral state, so that its loss is not reported.")
         Boolean stateGivenUp) {
 
     public static final String STOPPING = "Stopping";

@@ -39,9 +39,6 @@ public record SuspensionStatus(
         Long pending)
         implements SuspensionStatusBuilder.With {
 
-    /** The annotation that releases the copies. Its value is {@link #since}, so it never applies to a later suspension. */
-    public static final String GIVE_UP = RingRiftCluster.GROUP + "/give-up-state";
-
     public SuspensionStatus {
         copies = copies == null ? List.of() : List.copyOf(copies);
         busy = busy == null ? List.of() : List.copyOf(busy);

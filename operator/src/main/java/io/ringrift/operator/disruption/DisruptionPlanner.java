@@ -155,7 +155,7 @@ public final class DisruptionPlanner {
 
     private Optional<String> suspendedScaleIn() {
         return Optional.ofNullable(view.status().suspension())
-                .flatMap(suspension -> SuspensionMessages.scaleIn(view.cluster(), suspension, view.model()));
+                .flatMap(_ -> SuspensionMessages.scaleIn(view.cluster(), view.model()));
     }
 
     private Optional<Verdict> verdict(RollPod pod) {

@@ -42,7 +42,7 @@ public final class RollShadow {
         SuspensionStatus suspension = view.status().suspension();
         if (suspension == null
                 || !view.status().holdsState()
-                || view.cluster().givesUp(suspension)
+                || view.model().ephemeralState()
                 || suspension.voters() < 2) {
             return false;
         }

@@ -74,7 +74,7 @@ public final class ScaleIn {
                                 && cluster.getSpec().modesAt(stage).raftEnabled());
         List<String> needed = new ArrayList<>();
         suspension
-                .filter(known -> !cluster.givesUp(known))
+                .filter(_ -> !cluster.getSpec().acceptsLoss())
                 .ifPresent(known -> known.copies().forEach(copy -> needed.add(copy.pod())));
         if (raft || !needed.isEmpty()) {
             needed.addAll(rollout.voters());

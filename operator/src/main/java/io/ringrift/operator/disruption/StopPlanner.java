@@ -4,14 +4,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.StopStatus;
-import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Ordinals;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
-import io.ringrift.operator.suspension.SuspensionMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -93,7 +91,7 @@ public record StopPlanner(DisruptionView view, boolean complete, List<Pod> poolP
             return waiting(Optional.of("the cluster stops after its drill"));
         }
         List<String> atRisk = copiesAtRisk();
-        if (!atRisk.isEmpty() && !isGivenUp()) {
+        if (!atRisk.isEmpty() && !view.model().ephemeralState()) {
             return new StopStatus(StopStatus.BLOCKED, requested(), advice(atRisk), null);
         }
         DrainView work = view.withStatus(view.status().withStop(null)).drains(view.roll());
@@ -131,12 +129,6 @@ public record StopPlanner(DisruptionView view, boolean complete, List<Pod> poolP
                 : List.of();
     }
 
-    private boolean isGivenUp() {
-        SuspensionStatus suspension = view.status().suspension();
-        return view.cluster().givenUp().equals(Optional.of(requested()))
-                || (suspension != null && view.cluster().givesUp(suspension));
-    }
-
     private String advice(List<String> atRisk) {
         List<String> steps = new ArrayList<>();
         if (!view.roll().raft()) {
@@ -148,7 +140,7 @@ public record StopPlanner(DisruptionView view, boolean complete, List<Pod> poolP
         steps.add(view.model().spec().storage() == null ? "add spec.storage" : "wait until they have their volumes");
         return "the voters stay, because the replicated state is in the emptyDirs of "
                 + UnreachableMembers.names(atRisk) + ". To keep it, " + String.join(", then ", steps)
-                + ". To give it up, run: " + SuspensionMessages.giveUp(view.cluster(), requested());
+                + (view.model().spec().persistsState() ? "" : ". To give it up, set spec.ephemeralState to true");
     }
 
     /** Names those of the pods that may still run. */

@@ -43,7 +43,16 @@ record Manifest(String name, Map<String, String> annotations, ObjectNode spec, L
 
     /** The fields that apply. All fields below these apply, unless their parent is listed too. */
     private static final Map<String, Set<String>> APPLIED = Map.of(
-            "spec", Set.of("stage", "replicas", "membership", "consensus", "rollout", "work", "agent"),
+            "spec",
+                    Set.of(
+                            "stage",
+                            "replicas",
+                            "membership",
+                            "consensus",
+                            "rollout",
+                            "work",
+                            "agent",
+                            "ephemeralState"),
             "spec.agent", Set.of("logLevel"),
             "spec.work", Set.of("keep", "output"),
             "spec.rollout",

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
  * @param policies the stored NetworkPolicies of the cluster and its pools, and those of others in the namespace
  * @param stopped no member is to have a pod
+ * @param local the agents are processes with directories of their own, and no pods
  */
 @RecordBuilder
 public record ClusterModel(
@@ -53,7 +54,8 @@ public record ClusterModel(
         ReplicatedStateStatus state,
         String limitedTokens,
         List<NetworkPolicy> policies,
-        boolean stopped)
+        boolean stopped,
+        boolean local)
         implements ClusterModelBuilder.With {
 
     /** @throws NullPointerException when another component than the state is null */
@@ -96,6 +98,7 @@ public record ClusterModel(
                 cluster.knownStatus().replicatedState(),
                 "",
                 List.of(),
+                false,
                 false);
     }
 
@@ -130,6 +133,21 @@ public record ClusterModel(
         }
         RingRiftClusterStatus status = cluster.getStatus();
         return status == null || status.agentImage() == null ? defaultAgentImage : status.agentImage();
+    }
+
+    /** Whether the owner has accepted that the state ends with its pods. */
+    public boolean ephemeralState() {
+        return spec.acceptsLoss();
+    }
+
+    /** Whether the cluster may store keys, work and locks. */
+    public boolean storesState() {
+        return spec.persistsState() || storesAnywhere();
+    }
+
+    /** Whether the agents may store them without a volume. */
+    public boolean storesAnywhere() {
+        return local || spec.allowsEphemeralState();
     }
 
     /** The members that are to have a pod. */

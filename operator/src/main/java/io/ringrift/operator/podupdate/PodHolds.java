@@ -63,6 +63,7 @@ public final class PodHolds {
     public static boolean isOnlyVoterWithState(RollView view, String member) {
         return view.raft()
                 && !view.durable()
+                && !view.ephemeral()
                 && view.electors().equals(Set.of(member))
                 && view.kept().isEmpty()
                 && (view.led() || view.leader().isEmpty());

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param electors whose majority makes a leader: Raft's voters, or in Bully's stages all members
  * @param raft whether Raft decides about the leader
  * @param durable whether Raft's log outlives its pod
+ * @param ephemeral the owner accepts the loss of the state
  * @param led somebody has led, and something may have been written to the replicated state
  * @param leader empty: nobody leads
  * @param standings empty: the voters were not asked
@@ -51,6 +52,7 @@ public record RollView(
         Set<String> electors,
         boolean raft,
         boolean durable,
+        boolean ephemeral,
         boolean led,
         Optional<String> leader,
         Optional<Standings> standings,
@@ -114,6 +116,7 @@ public record RollView(
                 Set.copyOf(model.electors(stage)),
                 model.spec().modesAt(stage).raftDecides(),
                 seen.isDurable(model.spec()),
+                model.ephemeralState(),
                 seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent()
                         && (ReplicatedStateStatus.isHeld(model.state()) || !seen.stateIsEmpty()),
                 seen.leader(),

@@ -15,6 +15,7 @@ import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.status.DurabilityCondition;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.Transitions;
@@ -55,7 +56,7 @@ public record LocalReconciliation(
                 new AcceptedSpec(Optional.of(cluster.getSpec()), List.of(), false),
                 Optional.empty(),
                 NO_IMAGE,
-                ClusterModel.of(cluster, NO_IMAGE).withMembers(seen.members()),
+                ClusterModel.of(cluster, NO_IMAGE).withMembers(seen.members()).withLocal(true),
                 pods,
                 List.of(),
                 seen,
@@ -82,7 +83,7 @@ public record LocalReconciliation(
         RingRiftCluster recorded =
                 observed.cluster().withSpec(observed.cluster().getSpec());
         recorded.setStatus(plan.status());
-        return StatusReport.of(new Facts(
+        return DurabilityCondition.removedFrom(StatusReport.of(new Facts(
                 recorded,
                 observed.seen(),
                 plan.decision(),
@@ -93,6 +94,6 @@ public record LocalReconciliation(
                 RollProgress.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                observed.now()));
+                observed.now())));
     }
 }

@@ -20,7 +20,6 @@ public final class WantedChanged implements OnUpdateFilter<RingRiftCluster> {
                 || !Objects.equals(RolloutAnnotation.word(now), RolloutAnnotation.word(before))
                 || !DrillRequest.text(now).equals(DrillRequest.text(before))
                 || !Objects.equals(now.acknowledgedLoss(), before.acknowledgedLoss())
-                || !now.givenUp().equals(before.givenUp())
                 || !Objects.equals(TokenHolders.revocationOf(now), TokenHolders.revocationOf(before))
                 || !LimitedTokens.announcement(now).equals(LimitedTokens.announcement(before))
                 || !Objects.equals(GossipAnnotation.request(now), GossipAnnotation.request(before));

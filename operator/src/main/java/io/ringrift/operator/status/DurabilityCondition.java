@@ -2,18 +2,20 @@ package io.ringrift.operator.status;
 
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.validation.StatePlacementValidator;
 import io.ringrift.operator.validation.StateVolumeValidator;
 import io.ringrift.operator.workload.StateVolume;
 import java.util.List;
 import java.util.Optional;
 
 /** The condition that says if Raft's log outlives its pods. */
-final class DurabilityCondition {
+public final class DurabilityCondition {
     private static final String TYPE = ClusterConditions.DATA_DURABLE;
 
     private DurabilityCondition() {}
@@ -28,13 +30,26 @@ final class DurabilityCondition {
                 ? StateVolumeValidator.problem(spec, invited.workload())
                 : Optional.empty();
         Optional<String> unwritable = unwritable(cluster, seen);
-        if (!spec.persistsState()) {
+        if (spec.acceptsLoss()) {
+            conditions.put(
+                    TYPE,
+                    false,
+                    "Ephemeral",
+                    "spec.ephemeralState is true: keys, work and locks are lost with the voters' pods.");
+        } else if (!spec.persistsState() && cluster.knownStatus().holdsState()) {
             conditions.put(
                     TYPE,
                     false,
                     "NoStorage",
-                    (spec.workloadRef() == null ? "spec.storage" : "spec.workloadRef.stateVolume")
-                            + " is not set: the replicated state is stored in emptyDirs, and is lost with the voters' pods.");
+                    "The replicated state is in emptyDirs, and is lost with the voters' pods. "
+                            + StatePlacementValidator.waysOut(spec) + ".");
+        } else if (!spec.persistsState()) {
+            conditions.put(
+                    TYPE,
+                    false,
+                    "NoVolumes",
+                    "The cluster has no volumes, so agents of 0.11.0 or later store no keys, work or locks. "
+                            + StatePlacementValidator.waysOut(spec) + ".");
         } else if (missing.isPresent()) {
             conditions.put(TYPE, false, "NoSuchVolume", missing.get() + ".");
         } else if (unwritable.isPresent()) {
@@ -50,6 +65,13 @@ final class DurabilityCondition {
             conditions.put(
                     TYPE, false, "AddingVolumes", "Not all agents have started with " + place(cluster) + " yet.");
         }
+    }
+
+    /** The condition does not apply to the local mode, which has no pods. */
+    public static RingRiftClusterStatus removedFrom(RingRiftClusterStatus status) {
+        return status.withConditions(status.conditions().stream()
+                .filter(condition -> !TYPE.equals(condition.getType()))
+                .toList());
     }
 
     /** Names the agents that cannot write to the owner's volume, and the ways out. */

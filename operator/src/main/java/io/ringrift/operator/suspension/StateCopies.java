@@ -98,10 +98,10 @@ public final class StateCopies {
         return names.stream().collect(Collectors.toMap(name -> name, name -> hold));
     }
 
-    /** The members whose copy is in an emptyDir, unless the user has given the state up. */
+    /** The members whose copy is in an emptyDir, unless the owner accepts its loss. */
     public static List<String> atRisk(RingRiftCluster cluster, RingRiftClusterStatus status) {
         return Stream.ofNullable(status.suspension())
-                .filter(suspension -> !cluster.givesUp(suspension))
+                .filter(_ -> !cluster.getSpec().acceptsLoss())
                 .flatMap(suspension -> suspension.copies().stream())
                 .filter(copy -> copy.uid() != null)
                 .map(Copy::pod)

@@ -27,12 +27,8 @@ public final class SuspensionMessages {
         if (!kept.isEmpty()) {
             sentences.add(copies(cluster, kept));
         }
-        if (cluster.givesUp(suspension)) {
-            sentences.add("The state was abandoned, so no pod is kept for it.");
-        } else {
-            cluster.givenUp()
-                    .ifPresent(value -> sentences.add("The annotation " + SuspensionStatus.GIVE_UP + " has no effect:"
-                            + " its value must be " + suspension.since() + ", not \"" + value + "\"."));
+        if (cluster.getSpec().acceptsLoss()) {
+            sentences.add("No pod is kept for the state, because spec.ephemeralState is true.");
         }
         return String.join(" ", sentences);
     }
@@ -75,32 +71,28 @@ public final class SuspensionMessages {
         String shadow = suspension.voters() == 1
                 ? ""
                 : cluster.getSpec().consensus().shadow()
-                        ? "wait until Raft runs at every voter, "
-                        : "set spec.consensus.shadow to true to keep Raft running, ";
+                        ? ", or wait until Raft runs at every voter"
+                        : ", or set spec.consensus.shadow to true to keep Raft running";
         return "the replicated state is only in the emptyDirs of " + UnreachableMembers.names(names)
-                + ". To continue, bring the queue back, " + shadow + "or abandon the state with: "
-                + giveUp(cluster, suspension.since());
+                + ". To continue, bring the queue back" + shadow + orGiveUp(cluster);
     }
 
     /** What a scale-in waits for that would remove a voter, as the end of a sentence. */
-    public static Optional<String> scaleIn(RingRiftCluster cluster, SuspensionStatus suspension, ClusterModel model) {
+    public static Optional<String> scaleIn(RingRiftCluster cluster, ClusterModel model) {
         List<String> surplus = model.members()
                 .subList(
                         Math.min(model.spec().replicas(), model.members().size()),
                         model.members().size());
-        return surplus.isEmpty() || cluster.wantsStop() || cluster.givesUp(suspension)
+        return surplus.isEmpty() || cluster.wantsStop() || model.ephemeralState()
                 ? Optional.empty()
                 : Optional.of("the suspended state needs its voters, so the scale-in cannot remove "
                         + UnreachableMembers.names(surplus)
-                        + ". To continue, bring the queue back, set spec.consensus.shadow to true so that Raft can"
-                        + " change its voters, or abandon the state with: " + giveUp(cluster, suspension.since()));
+                        + ". To continue, bring the queue back, or set spec.consensus.shadow to true so that Raft can"
+                        + " change its voters" + orGiveUp(cluster));
     }
 
-    /** The command that gives up the state in the suspension or the stop that began at that time. */
-    public static String giveUp(RingRiftCluster cluster, String since) {
-        return "`kubectl annotate --field-manager=on-call --overwrite rrc -n "
-                + cluster.getMetadata().getNamespace() + " "
-                + cluster.getMetadata().getName() + " " + SuspensionStatus.GIVE_UP + "=" + since + "`";
+    private static String orGiveUp(RingRiftCluster cluster) {
+        return cluster.getSpec().persistsState() ? "" : ". To give the state up, set spec.ephemeralState to true";
     }
 
     static String majorityGone(RingRiftCluster cluster, SuspensionStatus suspension) {

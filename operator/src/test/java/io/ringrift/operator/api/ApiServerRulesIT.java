@@ -82,7 +82,7 @@ class ApiServerRulesIT {
         assertThat(spec)
                 .isEqualTo(new RingRiftClusterSpec(
                         0, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                        null, null, null, null, null));
+                        null, null, null, null, null, null));
         Object replicas = resource(name).get().get("spec", "replicas");
         Object soak = resource(name).get().get("spec", "rollout", "soak");
         assertThat(replicas).isEqualTo(3);

@@ -79,6 +79,7 @@ class RollPlannerProperties {
                     electors,
                     raft,
                     durable,
+                    false,
                     true,
                     Optional.ofNullable(leader),
                     Optional.of(new Standings(

@@ -374,6 +374,7 @@ class RollPlannerTest {
                 electors,
                 raft,
                 durable,
+                false,
                 led,
                 leader,
                 standings,

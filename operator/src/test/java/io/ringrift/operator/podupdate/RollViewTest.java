@@ -129,7 +129,7 @@ class RollViewTest {
         cluster.getMetadata().setUid("uid");
         cluster.setSpec(new RingRiftClusterSpec(
                 0, 4, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                null, null, null));
+                null, null, null, null));
         return ClusterModel.of(cluster, "agent:1");
     }
 

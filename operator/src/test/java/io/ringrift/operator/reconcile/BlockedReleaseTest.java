@@ -30,7 +30,7 @@ class BlockedReleaseTest {
 
         assertThat(states(5)).endsWith(State.FAILED);
         assertThat(operator.health.get().reason()).isEqualTo("PodsBlocked");
-        assertThat(operator.health.get().message()).contains("spec.consensus.shadow", "give-up-state");
+        assertThat(operator.health.get().message()).contains("spec.consensus.shadow", "spec.ephemeralState");
     }
 
     @ParameterizedTest
@@ -45,6 +45,7 @@ class BlockedReleaseTest {
 
     @Test
     void aNewAgentSucceedsBecauseItIsUpdatedInPlace() {
+        operator.acceptsAnyImage = true;
         rollBack();
 
         for (String image : List.of("repaired", "better")) {

@@ -75,6 +75,7 @@ class CrossFeatureProperties {
             this.volumes = !adopted && random.nextInt(3) == 0;
             this.hasJobs = random.nextInt(3) != 0;
             this.operator = new SimulatedOperator(spec());
+            operator.acceptsAnyImage = true;
             operator.world.oldKubelets = random.nextBoolean();
             this.parallel = random.nextBoolean();
             operator.world.adopted.ifPresent(
@@ -174,7 +175,7 @@ class CrossFeatureProperties {
                             .containsEntry(named.group(1), Instant.parse(named.group(2))));
             if (message.contains("emptyDirs")) {
                 assertThat(volumes).as(message).isFalse();
-                assertThat(message).contains("bring the queue back", "ringrift.io/give-up-state=");
+                assertThat(message).contains("bring the queue back", "spec.ephemeralState");
             }
         }
 

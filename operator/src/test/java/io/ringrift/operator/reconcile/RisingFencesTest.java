@@ -2,7 +2,6 @@ package io.ringrift.operator.reconcile;
 
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.StopStatus;
-import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.status.memory.FormerCluster;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -39,10 +38,9 @@ class RisingFencesTest {
     }
 
     @Test
-    void afterASuspendedStateIsGivenUpAndItsLossIsAcknowledged() {
+    void afterASuspendedStateIsLostAndItsLossIsAcknowledged() {
         reach(4);
         reach(0);
-        annotate(SuspensionStatus.GIVE_UP, operator.status().suspension().since());
         world.alive().forEach(world::delete);
         until(() -> operator.status().replicatedState().lost() != null);
         annotate(
@@ -66,7 +64,7 @@ class RisingFencesTest {
         edit(4, 0);
         until(() -> {
             if (operator.status().hasStopPhase(StopStatus.BLOCKED)) {
-                annotate(SuspensionStatus.GIVE_UP, operator.status().stop().since());
+                operator.giveUpState();
             }
             return world.pods.isEmpty();
         });

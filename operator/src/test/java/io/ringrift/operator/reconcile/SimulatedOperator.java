@@ -108,6 +108,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
     /** This lasts until the next plan, because a scale-in takes effect a step after it was planned. */
     private List<String> notAwaited = List.of();
 
+    /** Lets a new agent image pass although the state has no volumes, to test the holds that protect it then. */
+    boolean acceptsAnyImage;
+
     SimulatedOperator(String spec) {
         cluster = Clusters.cluster(spec);
         cluster.getMetadata().setGeneration(1L);
@@ -121,6 +124,12 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     void edit(String spec) {
         cluster.setSpec(Clusters.cluster(spec).getSpec());
+        cluster.getMetadata().setGeneration(cluster.getMetadata().getGeneration() + 1);
+    }
+
+    /** Sets ephemeralState until the next edit. */
+    void giveUpState() {
+        cluster.setSpec(cluster.getSpec().withEphemeralState(true));
         cluster.getMetadata().setGeneration(cluster.getMetadata().getGeneration() + 1);
     }
 
@@ -269,7 +278,11 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     private Observation observe() {
         Optional<StatefulSet> adopted = world.adopted.map(set -> set.stored);
-        AcceptedSpec accepted = AcceptedSpec.of(cluster, adopted.or(() -> world.workload));
+        RingRiftCluster validated = cluster.withSpec(cluster.getSpec());
+        if (acceptsAnyImage) {
+            validated.setStatus(status().withAgentImage(null));
+        }
+        AcceptedSpec accepted = AcceptedSpec.of(validated, adopted.or(() -> world.workload));
         RingRiftCluster inForce = cluster.withSpec(accepted.spec().orElseThrow());
         ClusterModel model = ClusterModel.of(inForce, Clusters.IMAGE)
                 .withMembers(ScaleIn.members(inForce))

@@ -3,7 +3,6 @@ package io.ringrift.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.Phase;
-import io.ringrift.operator.api.SuspensionStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -69,15 +68,12 @@ class StopTest {
     @ValueSource(ints = {0, 4})
     void aStateWithoutVolumesKeepsItsVotersUntilItIsGivenUp(int stage) {
         run(4, 5, QUICK);
-        giveUp("2020-01-01T00:00:00Z");
         edit(stage, 0);
         operator.steps(20);
-        String since = operator.status().stop().since();
         assertThat(operator.world.alive()).containsExactly("demo-0", "demo-1", "demo-2");
-        assertThat(operator.condition("Progressing").getMessage())
-                .contains("add spec.storage", "give-up-state=" + since);
+        assertThat(operator.condition("Progressing").getMessage()).contains("add spec.storage", "spec.ephemeralState");
 
-        giveUp(since);
+        fields += "ephemeralState: true";
         stop(stage);
         reach(4, 1);
         assertThat(operator.events).containsOnlyOnce("StopBlocked").doesNotContain("DataLoss");
@@ -172,10 +168,6 @@ class StopTest {
         String request = "rollback to=0 uid=" + operator.cluster.getMetadata().getUid() + " at=" + operator.world.now;
         operator.cluster.getMetadata().setAnnotations(Map.of("ringrift.io/drill", request));
         operator.step();
-    }
-
-    private void giveUp(String since) {
-        operator.cluster.getMetadata().setAnnotations(Map.of(SuspensionStatus.GIVE_UP, since));
     }
 
     private void run(int stage, int replicas, String otherFields) {

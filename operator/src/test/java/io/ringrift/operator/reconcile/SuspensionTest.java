@@ -33,7 +33,7 @@ class SuspensionTest {
         assertThat(operator.status().summary().queue()).isEqualTo("Suspended");
         assertThat(operator.condition("QueueSuspended").getReason()).isEqualTo(cause);
         assertThat(operator.condition("PodsUpdated").getMessage())
-                .contains("2 of 5", "spec.consensus.shadow", SuspensionStatus.GIVE_UP + "=" + since());
+                .contains("2 of 5", "spec.consensus.shadow", "spec.ephemeralState");
         assertThat(VOTERS).noneMatch(operator::evict);
         assertThat(operator.evict("demo-4")).isTrue();
 
@@ -74,19 +74,15 @@ class SuspensionTest {
     }
 
     @Test
-    void onlyTheTimeOfThisSuspensionGivesTheStateUpAndItsLossIsReported() {
+    void ephemeralStateReleasesTheCopiesUnlessTheyAreOnTheirWayToVolumes() {
         start(3, "");
-        operator.edit(spec(0, 3, "second", ""));
-        operator.steps(5);
-
-        operator.cluster.getMetadata().setAnnotations(Map.of(SuspensionStatus.GIVE_UP, "true"));
+        operator.edit(spec(0, 3, "second", "ephemeralState: true, storage: {size: 1Gi}"));
         operator.steps(20);
-        assertThat(operator.condition("QueueSuspended").getMessage()).contains("must be " + since(), "not \"true\"");
         assertThat(operator.world.logs).hasSize(3);
 
-        operator.cluster.getMetadata().setAnnotations(Map.of(SuspensionStatus.GIVE_UP, since()));
+        operator.edit(spec(0, 3, "second", "ephemeralState: true"));
         operator.until(operator::isSettled);
-        assertThat(operator.condition("DataLoss").getReason()).isEqualTo("StateIsNew");
+        assertThat(operator.world.logs).isEmpty();
         assertThat(operator.status().summary().queue()).isEqualTo("Off");
     }
 
@@ -176,7 +172,7 @@ class SuspensionTest {
     void aRepairedAgentReachesKeptPodsInPlaceOneAtATime() {
         start(3, "");
         List<String> before = uids(VOTERS);
-        operator.edit(spec(0, 3, "first", "agent: {image: repaired}"));
+        operator.edit(spec(0, 3, "first", "agent: {image: repaired}, storage: {size: 1Gi}"));
 
         operator.until(() -> operator.events.contains("AgentUpdated"));
         operator.steps(2);
@@ -193,10 +189,6 @@ class SuspensionTest {
         operator = new SimulatedOperator(spec(4, replicas, "first", more));
         operator.until(operator::isSettled);
         operator.steps(3);
-    }
-
-    private String since() {
-        return operator.status().suspension().since();
     }
 
     private List<String> uids(List<String> members) {

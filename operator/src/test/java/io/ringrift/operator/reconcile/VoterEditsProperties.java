@@ -3,7 +3,6 @@ package io.ringrift.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.StopStatus;
-import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,10 +81,7 @@ class VoterEditsProperties {
 
         private void giveUpState() {
             trace.add("the state is given up");
-            operator.cluster
-                    .getMetadata()
-                    .setAnnotations(Map.of(
-                            SuspensionStatus.GIVE_UP, operator.status().stop().since()));
+            operator.giveUpState();
             operator.until(() -> {
                 fences.check();
                 return operator.world.pods.isEmpty();

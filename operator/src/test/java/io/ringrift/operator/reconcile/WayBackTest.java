@@ -177,6 +177,7 @@ class WayBackTest {
     private void start(String kind, String mirror) {
         workload = kind;
         operator = new SimulatedOperator(spec(4, ""));
+        operator.acceptsAnyImage = true;
         operator.world.mirror = mirror;
         operator.until(operator::isSettled);
         operator.steps(3);

@@ -107,7 +107,8 @@ class StageNeverRestartsPropertyTest {
                         null,
                         new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null),
                         stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null,
-                        stage > 1 ? new UpdateStrategySpec(stage + "0%", stage) : null));
+                        stage > 1 ? new UpdateStrategySpec(stage + "0%", stage) : null,
+                        stage % 2 == 0));
     }
 
     private static Arbitrary<MembershipSpec> membership() {
