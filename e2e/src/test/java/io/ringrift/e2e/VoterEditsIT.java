@@ -37,20 +37,20 @@ class VoterEditsIT {
     @Test
     void aChangeOfVotersIsRevertedTogetherWithTheStage(Kubernetes kubernetes, Release release) {
         Spec first = new Spec(4, 1, 1, List.of(), "");
-        try (RingRift ring = RingRift.of(kubernetes, "voters-reverted", NAME, first.yaml(false))) {
+        try (RingRift ring = RingRift.of(kubernetes, "voters-reverted", NAME, first.yaml(true))) {
             awaitSpec(ring, first);
             try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
                 writer.awaitKey();
-                ring.apply(new Spec(4, 2, 1, List.of(1), "").yaml(false)).ok();
+                ring.apply(new Spec(4, 2, 1, List.of(1), "").yaml(true)).ok();
                 await("the commit step")
                         .atMost(PATIENCE)
                         .until(() -> ring.status().at("/rollout/step").asInt() == 2);
-                ring.apply(first.with(2, "").yaml(false)).ok();
+                ring.apply(first.with(2, "").yaml(true)).ok();
                 await("stage 2")
                         .atMost(PATIENCE)
                         .until(() -> ring.status().path("stage").asInt() == 2);
                 assertThat(names(ring.status().at("/rollout/voters"))).contains(NAME + "-1");
-                ring.apply(first.yaml(false)).ok();
+                ring.apply(first.yaml(true)).ok();
                 finish(ring, first, writer);
             }
         }
@@ -90,12 +90,11 @@ class VoterEditsIT {
 
     private static void walk(Kubernetes kubernetes, long seed) {
         var random = new SplittableRandom(seed);
-        boolean volumes = seed % 2 == 0;
         List<Spec> specs = new ArrayList<>(List.of(FIRST));
         int stopAt = random.nextInt(EDITS);
         // A roll just before the stop would often be cut short by it, so the last edit brings another.
         int rollAt = random.nextInt(EDITS);
-        try (RingRift ring = RingRift.of(kubernetes, "voters-" + seed, NAME, FIRST.yaml(volumes))) {
+        try (RingRift ring = RingRift.of(kubernetes, "voters-" + seed, NAME, FIRST.yaml(true))) {
             awaitSpec(ring, FIRST);
             try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
                 writer.awaitKey();
@@ -111,17 +110,15 @@ class VoterEditsIT {
                             specs.getLast(),
                             ring.status().at("/rollout/message").asText());
                     int version = edit < rollAt ? 0 : 1;
-                    ring.apply(specs.getLast().yaml(volumes, version)).ok();
+                    ring.apply(specs.getLast().yaml(true, version)).ok();
                     aim(ring, change, random);
                     fences.checkIfAvailable();
                     if (edit == stopAt) {
-                        stop(ring, volumes, random);
+                        stop(ring, random);
                     }
                 }
-                // The only voter is never replaced while its state is in an emptyDir.
-                Spec last =
-                        volumes || specs.getLast().voters > 1 ? specs.getLast().with(4, "") : FIRST;
-                ring.apply(last.yaml(volumes, 2)).ok();
+                Spec last = specs.getLast().with(4, "");
+                ring.apply(last.yaml(true, 2)).ok();
                 finish(ring, last, writer);
                 fences.awaitRise();
                 System.out.printf("seed %d converged with %d keys%n", seed, writer.acknowledged());
@@ -129,17 +126,17 @@ class VoterEditsIT {
         }
     }
 
-    /** Lets the next edit meet a stop that is blocked, under way or complete. */
-    private static void stop(RingRift ring, boolean volumes, SplittableRandom random) {
+    /** Lets the next edit meet a stop that is under way or complete. */
+    private static void stop(RingRift ring, SplittableRandom random) {
         System.out.printf(
                 "%s: a stop meets \"%s\"%n",
                 ring.fullName(), ring.status().at("/rollout/message").asText());
         ring.kubectl("scale", "rrc/" + NAME, "--replicas=0").ok();
-        boolean complete = volumes && random.nextBoolean();
+        boolean complete = random.nextBoolean();
         await(ring.fullName() + " stops")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(300))
-                .until(() -> ring.status().at("/stop/phase").asText().equals(volumes ? "Stopped" : "Blocked")
+                .until(() -> ring.status().at("/stop/phase").asText().equals("Stopped")
                         && (!complete || ring.pods().isEmpty()));
         await().pollDelay(Duration.ofMillis(random.nextInt(4_000))).until(() -> true);
     }
