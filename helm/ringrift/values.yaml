@@ -58,11 +58,6 @@ prometheus:
     name: ""
     key: headers
 
-newClusters:
-  # Clusters that are created from now on need the credential for reading their state, unless spec.security.protectReads is false.
-  # Existing clusters are not affected.
-  protectReads: false
-
 crds:
   # Install and upgrade the CRDs with the chart. `helm uninstall` keeps them. CRDs are cluster-wide,
   # so set this to false if another release or an administrator installs them.

@@ -14,7 +14,6 @@ from .test_transport import answering
 @pytest.mark.agents
 def test_changes_wait_for_the_join_and_notice_who_went_during_a_restart(tmp_path: Path) -> None:
     other, own = Cluster(tmp_path, 2, stage=0).agents
-    own._environment["RINGRIFT_PROTECT_READS"] = "true"
 
     async def follow() -> None:
         own.start()

@@ -881,8 +881,7 @@ spec:
                   protectReads:
                     description: "Reading keys, work, assignments, locks and backups\
                       \ needs the credential, except from loopback. A change restarts\
-                      \ nothing. If unset, reads are open, unless the chart's newClusters.protectReads\
-                      \ was true when the cluster was created."
+                      \ nothing. Default: true."
                     type: "boolean"
                   tls:
                     default: true
@@ -907,8 +906,7 @@ spec:
                     type: "object"
                   type:
                     default: "ClusterIP"
-                    description: "The Service's type. Set security.protectReads before\
-                      \ you expose it."
+                    description: "The Service's type."
                     enum:
                     - "ClusterIP"
                     - "LoadBalancer"
@@ -4975,10 +4973,6 @@ spec:
                       type: "object"
                     type: "array"
                 type: "object"
-              protectReadsByDefault:
-                description: "True if reads are protected while spec.security.protectReads\
-                  \ is unset."
-                type: "boolean"
               readyReplicas:
                 description: "Number of pods that are ready."
                 type: "integer"

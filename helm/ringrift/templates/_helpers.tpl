@@ -139,7 +139,6 @@ annotations:
       (list "RINGRIFT_AGENT_IMAGE_PULL_SECRETS" (join "," $pullSecrets))
       (list "RINGRIFT_CLUSTER_DOMAIN" .Values.clusterDomain)
       (list "RINGRIFT_POD_MONITOR_LABELS" (join "," $labels))
-      (list "RINGRIFT_NEW_CLUSTERS_PROTECT_READS" (ternary "true" "" (default false (default (dict) .Values.newClusters).protectReads)))
       (list "RINGRIFT_HOOK_HOSTS" (join "," (default (dict) .Values.hooks).hosts))
       (list "RINGRIFT_HOOK_CA" (default (dict) .Values.hooks).ca)
       (list "RINGRIFT_PROMETHEUS_URL" $prometheus.url)

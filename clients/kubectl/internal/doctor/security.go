@@ -19,7 +19,7 @@ func (e *examination) reads() {
 	switch {
 	case len(old) > 0:
 		e.find(stage, Warning, "reads", exposed+". The agents of "+strings.Join(old, ", ")+" are too old to prevent that",
-			"Set spec.agent.image to version 0.2 or later, and spec.security.protectReads to true.")
+			"Set spec.agent.image to version 0.2 or later.")
 	case len(open) > 0:
 		e.find(stage, Warning, "reads", exposed, protect)
 	case len(e.answered) > 0:

@@ -15,14 +15,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three voters with protected reads lose all pods and volumes, and get their data back from a scheduled backup. */
+/** Three voters lose all pods and volumes, and get their data back from a scheduled backup. */
 @OnKubernetes
 @Order(5)
 @Tag("long")
 class AutomaticRestoreIT {
     private static final String NAMESPACE = "restore";
     private static final String SPEC = "{stage: 4, replicas: 3, storage: {size: 256Mi}, rollout: {verify: 0s},"
-            + " security: {protectReads: true},"
             + " backup: {schedule: '* * * * *', keep: 2, claimName: backups, restore: IfEmpty}}";
     private static final String CLAIM = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups},"
             + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}}";

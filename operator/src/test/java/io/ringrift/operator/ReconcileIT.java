@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,6 +79,7 @@ class ReconcileIT {
                     .allSatisfy(condition ->
                             assertThat(condition.getObservedGeneration()).isEqualTo(1));
             assertThat(cluster.condition("DataDurable").getMessage()).contains("is lost with the voters' pods");
+            assertThat(cluster.condition("ReadsProtected").getStatus()).isEqualTo("True");
 
             assertThat(objects(cluster)).allSatisfy(object -> {
                 assertThat(object.getMetadata().getOwnerReferences())
@@ -416,15 +418,15 @@ class ReconcileIT {
         }
     }
 
-    /** The fake agents know neither protected reads nor a ring of tokens, like those of version 0.1. */
+    /** The fake agents know no ring of tokens, like those of version 0.1. */
     @Test
     @Tag("long")
     void namesAgentsThatLeaveReadsOpenAndRevokesAnOldToken() {
-        String spec = "{stage: 0, replicas: 3, security: {protectReads: true}}";
-        try (var cluster = cluster("closed").create(spec).run(3)) {
+        try (var cluster = cluster("closed").create("{stage: 0, replicas: 3}").run(3)) {
             cluster.awaitCondition("Ready", "True");
+            cluster.nodes.agents().forEach(agent -> agent.overrideStatus(Map.of("/protect_reads", false)));
             cluster.awaitCondition("ReadsProtected", "False");
-            assertThat(cluster.condition("ReadsProtected").getMessage()).contains("closed-0", "too old");
+            assertThat(cluster.condition("ReadsProtected").getMessage()).contains("still open at", "closed-");
 
             var secrets = client.secrets().inNamespace(namespace);
             secrets.withName("closed-credential").delete();

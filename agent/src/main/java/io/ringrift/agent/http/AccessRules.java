@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Decides whether a request may do what it asks.
@@ -21,9 +22,16 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     /** Istio's proxy passes on the requests of other pods from this loopback address. */
     private static final String MESH_PROXY = "127.0.0.6";
 
+    /** A web page can make any other name resolve to loopback, and then read the answers. */
+    private static final Pattern LOOPBACK_NAME =
+            Pattern.compile("(?i)(localhost\\.?|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)])(:\\d*)?");
+
+    private static final String OTHER_NAME = "The Host of this request is no loopback name, so it may come from a web"
+            + " page. Call the agent as localhost, 127.0.0.1 or [::1].";
+
     /** @return why not, as a sentence; empty: go ahead */
     public Optional<String> refusal(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
-        if (needed == Route.Access.OPEN || (needed == Route.Access.STATE && mayReadFreely(remoteHost))) {
+        if (needed == Route.Access.OPEN || (needed == Route.Access.STATE && mayReadFreely(headers, remoteHost))) {
             return Optional.empty();
         }
         return credential.current().isPresent()
@@ -38,8 +46,12 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
                 .map(header -> header.substring(SCHEME.length()).strip());
     }
 
-    private boolean mayReadFreely(String remoteHost) {
-        return !protectReads.getAsBoolean() || isOwnPod(remoteHost);
+    private boolean mayReadFreely(MultiMap headers, String remoteHost) {
+        return isOwnPod(remoteHost) ? namesLoopback(headers) : !protectReads.getAsBoolean();
+    }
+
+    private static boolean namesLoopback(MultiMap headers) {
+        return headers.getAll(HttpHeaders.HOST).stream().allMatch(LOOPBACK_NAME.asMatchPredicate());
     }
 
     /** Whether a request from this address comes from the agent's own pod. */
@@ -49,9 +61,12 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
 
     private Optional<String> withCredential(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
         String header = headers.get(HttpHeaders.AUTHORIZATION);
+        if (header == null && needed == Route.Access.STATE && isOwnPod(remoteHost)) {
+            return Optional.of(OTHER_NAME + " Or send the cluster's credential: Authorization: Bearer TOKEN.");
+        }
         if (header == null) {
             String why = needed == Route.Access.STATE
-                    ? "Reads are protected (RINGRIFT_PROTECT_READS), so this request"
+                    ? "This request reads the replicated state from outside the agent's pod, and"
                     : "This request changes something and";
             return Optional.of(why + " needs the cluster's credential: Authorization: Bearer TOKEN.");
         }
@@ -70,6 +85,9 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     }
 
     private Optional<String> withoutCredential(Route.Access needed, MultiMap headers, String remoteHost) {
+        if (needed != Route.Access.PEER && isOwnPod(remoteHost) && !namesLoopback(headers)) {
+            return Optional.of(OTHER_NAME);
+        }
         if (needed == Route.Access.STATE) {
             return Optional.of("Reads are protected (RINGRIFT_PROTECT_READS) and this agent has no credential, so it"
                     + " answers only loopback; set RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE.");

@@ -30,8 +30,8 @@ class HostileHttpTest {
         "PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nZZZ\r\n",
         "PUT /kv/a HTTP/1.1\r\nTransfer-Encoding: chunked\r\nContent-Length: 3\r\n\r\n0\r\n\r\n",
         "GET /%zz HTTP/1.1\r\nHost: x\r\n\r\n",
-        "GET /kv/%c3%28 HTTP/1.1\r\nHost: x\r\n\r\n",
-        "GET /kv?prefix=%zz HTTP/1.1\r\nHost: x\r\n\r\n",
+        "GET /kv/%c3%28 HTTP/1.1\r\nHost: localhost\r\n\r\n",
+        "GET /kv?prefix=%zz HTTP/1.1\r\nHost: localhost\r\n\r\n",
         "GET /../../etc/passwd HTTP/1.1\r\nHost: x\r\n\r\n",
         "GET http://elsewhere/status HTTP/1.1\r\nHost: x\r\n\r\n",
         "OPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -88,7 +88,7 @@ class HostileHttpTest {
             strings = {
                 "GARBAGE\r\n\r\n",
                 "GET /%zz HTTP/1.1\r\nHost: x\r\n\r\n",
-                "GET /kv?prefix=%zz HTTP/1.1\r\nHost: x\r\n\r\n",
+                "GET /kv?prefix=%zz HTTP/1.1\r\nHost: localhost\r\n\r\n",
                 "GET /status HTTP/1.1\r\nno colon here\r\n\r\n"
             })
     void brokenRequestsGetTheUsualFormOfError(String request) {

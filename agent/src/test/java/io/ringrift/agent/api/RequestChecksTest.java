@@ -246,7 +246,7 @@ class RequestChecksTest {
             expect(open.send(put), 503, "RAFT_DISABLED");
             try (RawHttp raw = new RawHttp(open.port())) {
                 raw.send(
-                        "PUT /kv/a HTTP/1.1\r\nHost: x\r\nOrigin: http://evil.example\r\nContent-Length: 12\r\n\r\n{\"value\": 1}");
+                        "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nOrigin: http://evil.example\r\nContent-Length: 12\r\n\r\n{\"value\": 1}");
                 assertThat(raw.readHead()).startsWith("HTTP/1.1 401 ");
             }
         }

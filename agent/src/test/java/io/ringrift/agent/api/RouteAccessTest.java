@@ -102,12 +102,42 @@ class RouteAccessTest {
     void withoutTheCredentialNothingChanges(String from, String token, boolean protect, boolean readsState)
             throws IOException {
         configure(protect, "");
-        assertVerdicts(
-                from,
-                token,
-                route -> route.method().equals("GET") && (readsState || OPEN.contains(route.path()))
-                        ? Verdict.ADMITTED
-                        : Verdict.UNAUTHORIZED);
+        assertVerdicts(from, token, route -> anonymous(route, readsState));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost:8770, true",
+        "LOCALHOST, true",
+        "127.0.0.1:18770, true",
+        "[::1]:8770, true",
+        "example.com:8770, false",
+        "localhost.example.com, false",
+        "127.0.0.1.example.com:8770, false",
+        "0.0.0.0:8770, false"
+    })
+    void onlyALoopbackNameReadsWithoutAToken(String host, boolean readsState) throws IOException {
+        for (boolean protect : List.of(true, false)) {
+            configure(protect, "");
+            assertVerdicts("127.0.0.1", host, null, route -> anonymous(route, readsState));
+        }
+        assertThat(verdict("127.0.0.1", host, TestAgent.TOKEN, "GET", "/raft/backup"))
+                .isEqualTo(Verdict.ADMITTED);
+
+        AccessRules tokenless = new AccessRules(new Credential(Optional.empty()), peer -> false, () -> false);
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Host", host);
+        for (Route.Access access : List.of(Route.Access.STATE, Route.Access.CHANGE)) {
+            assertThat(tokenless
+                            .refusal(access, headers, "127.0.0.1", Duration.ZERO)
+                            .isEmpty())
+                    .isEqualTo(readsState);
+        }
+    }
+
+    private static Verdict anonymous(Route route, boolean readsState) {
+        return route.method().equals("GET") && (readsState || OPEN.contains(route.path()))
+                ? Verdict.ADMITTED
+                : Verdict.UNAUTHORIZED;
     }
 
     @Test
@@ -179,9 +209,14 @@ class RouteAccessTest {
 
     private static void assertVerdicts(String from, String token, Function<Route, Verdict> expected)
             throws IOException {
+        assertVerdicts(from, "localhost", token, expected);
+    }
+
+    private static void assertVerdicts(String from, String host, String token, Function<Route, Verdict> expected)
+            throws IOException {
         for (Route route : routes) {
             for (String method : route.method().equals("GET") ? List.of("GET", "HEAD") : List.of(route.method())) {
-                assertThat(verdict(from, token, method, route.path()))
+                assertThat(verdict(from, host, token, method, route.path()))
                         .as("%s %s", method, route.path())
                         .isEqualTo(expected.apply(route));
             }
@@ -189,11 +224,13 @@ class RouteAccessTest {
     }
 
     /** Sends no body, so /crash does nothing. Reads only the status line, because /events has no end. */
-    private static Verdict verdict(String from, String token, String method, String template) throws IOException {
-        String request = "%s %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n"
+    private static Verdict verdict(String from, String host, String token, String method, String template)
+            throws IOException {
+        String request = "%s %s HTTP/1.1\r\nHost: %s\r\n%s\r\n"
                 .formatted(
                         method,
                         template.replaceAll("\\{\\w+}", "x"),
+                        host,
                         token == null ? "" : "Authorization: Bearer " + token + "\r\n");
         try (Socket socket = new Socket("127.0.0.1", agent.port(), InetAddress.ofLiteral(from), 0)) {
             socket.setSoTimeout(20_000);

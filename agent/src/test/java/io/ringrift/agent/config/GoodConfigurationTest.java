@@ -73,6 +73,17 @@ class GoodConfigurationTest {
     }
 
     @Test
+    void anAgentWithATokenProtectsReadsUnlessTheyAreOpened() {
+        String token = "RINGRIFT_CLUSTER_AUTH_TOKEN=a-token-of-some-length";
+
+        assertThat(Inputs.config(token).security().protectReads()).isTrue();
+        assertThat(Inputs.config(token, "RINGRIFT_PROTECT_READS=false")
+                        .security()
+                        .protectReads())
+                .isFalse();
+    }
+
+    @Test
     void everyKeySetIsTaken() {
         assertThat(Inputs.config(
                         "RINGRIFT_CONFIG_GENERATION=12",

@@ -241,7 +241,7 @@ class WorkIT {
                 .expect(201);
         byte[] claim = """
                 POST /work/claim HTTP/1.1\r
-                Host: a\r
+                Host: localhost\r
                 Content-Type: application/json\r
                 Content-Length: 18\r
                 \r

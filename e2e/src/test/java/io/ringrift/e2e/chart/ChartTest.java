@@ -422,10 +422,8 @@ class ChartTest {
                 metrics: {podMonitors: {labels: {release: prometheus, team: a}}}
                 prometheus: {url: "https://metrics.example.com/prometheus", tokenSecret: {name: reader}, headersSecret: {name: tenant}}
                 page: {access: none}
-                newClusters: {protectReads: true}
                 """);
         assertThat(rendered.env("RINGRIFT_CLUSTER_DOMAIN")).isEqualTo("k8s.example.com");
-        assertThat(rendered.env("RINGRIFT_NEW_CLUSTERS_PROTECT_READS")).isEqualTo("true");
         assertThat(rendered.env("RINGRIFT_PROMETHEUS_URL")).isEqualTo("https://metrics.example.com/prometheus");
         assertThat(rendered.one("Deployment").findValue("secretKeyRef").toString())
                 .contains("\"name\":\"reader\"", "\"key\":\"token\"");

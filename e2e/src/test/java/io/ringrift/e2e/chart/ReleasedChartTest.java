@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,13 +28,18 @@ class ReleasedChartTest {
 
     @ParameterizedTest
     @MethodSource("io.ringrift.e2e.Released#all")
-    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(Released release) throws IOException {
+    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(Released release, @TempDir Path directory)
+            throws IOException {
         Path released = release.make("sources").resolve("helm/ringrift");
+        // The changelog has users delete this value.
+        String values =
+                Files.readString(released.resolve("values.yaml")).replaceAll("(?m)^newClusters:\\n( .*\\n)*", "");
+        Path kept = Files.writeString(directory.resolve("kept.yaml"), values);
         for (String more : List.of("", "replicas: 2\n", "watch: {namespaces: [team]}\n")) {
             Path file = Files.writeString(Files.createTempFile("values", ".yaml"), more);
             try {
                 Map<String, JsonNode> before = objects(render(released, released.resolve("values.yaml"), file));
-                Map<String, JsonNode> after = objects(render(Renderer.CHART, released.resolve("values.yaml"), file));
+                Map<String, JsonNode> after = objects(render(Renderer.CHART, kept, file));
                 assertThat(after.keySet()).as("with %s", more).containsAll(before.keySet());
                 before.forEach((name, object) -> IMMUTABLE
                         .getOrDefault(object.path("kind").asText(), List.of())

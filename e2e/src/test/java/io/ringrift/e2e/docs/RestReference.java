@@ -43,7 +43,7 @@ final class RestReference {
     private void introduction() {
         page.append(text(api.path("info"))).append("\n\n");
         page.append("Routes marked *Token* need the header `Authorization: Bearer TOKEN`. ");
-        page.append("Those marked *State* need it if [reads are protected](../operate/security.md). ");
+        page.append("Those marked *State* need it too, [except on loopback](../operate/security.md). ");
         page.append("All others are open.\n\n");
         Stream<String> tags =
                 api.path("tags").valueStream().map(tag -> tag.path("name").asText());

@@ -82,9 +82,6 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The agent image that is used if spec.agent.image is unset.")
         String agentImage,
 
-        @JsonPropertyDescription("True if reads are protected while spec.security.protectReads is unset.")
-        Boolean protectReadsByDefault,
-
         @JsonPropertyDescription("The last accepted spec. It stays in force while the resource's spec is refused.")
         AcceptedSpecStatus acceptedSpec,
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param gossipEncryption seals SWIM's packets
  * @param tls HTTP and Raft between pods by TLS from the cluster's own CA
  * @param networkPolicy closes SWIM and Raft to all but members, HTTP to what is outside of this Kubernetes
- * @param protectReads null: as the operator's installation decided when the cluster was new
+ * @param protectReads null means true. A default in the schema would change the digest of every stored spec
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SecuritySpec(
@@ -43,8 +43,7 @@ public record SecuritySpec(
 
         @JsonPropertyDescription(
                 "Reading keys, work, assignments, locks and backups needs the credential, except from loopback. A change"
-                        + " restarts nothing. If unset, reads are open, unless the chart's newClusters.protectReads was"
-                        + " true when the cluster was created.")
+                        + " restarts nothing. Default: true.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         Boolean protectReads,
 

@@ -10,8 +10,7 @@ import java.util.Map;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ServiceSettings(
-        @JsonPropertyDescription("The Service's type. Set security.protectReads before you expose it.")
-        @Default("ClusterIP")
+        @JsonPropertyDescription("The Service's type.") @Default("ClusterIP")
         ServiceType type,
 
         @JsonPropertyDescription("At most 64 annotations for this Service alone, such as a load balancer's.")

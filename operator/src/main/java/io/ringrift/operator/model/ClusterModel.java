@@ -223,7 +223,7 @@ public record ClusterModel(
 
     /** Whether reading the replicated state needs the credential. */
     public boolean protectsReads() {
-        return Objects.requireNonNullElse(spec.security().protectReads(), platform.protectReads());
+        return Objects.requireNonNullElse(spec.security().protectReads(), true);
     }
 
     /** The Secret with the gossip keyring. */

@@ -1,7 +1,6 @@
 package io.ringrift.operator.model;
 
 import io.ringrift.operator.api.ImagePullPolicy;
-import io.ringrift.operator.api.RingRiftClusterStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +14,6 @@ import java.util.TreeMap;
  * @param imagePullSecrets names of Secrets that every pod pulls with, beside its template's own
  * @param imagePullPolicy of agents whose resource names none
  * @param podMonitorLabels what Prometheus selects PodMonitors by
- * @param protectReads what holds if a resource does not set {@code security.protectReads}
  * @param operatorNamespace where the operator's pods run
  */
 public record Platform(
@@ -24,32 +22,17 @@ public record Platform(
         List<String> imagePullSecrets,
         ImagePullPolicy imagePullPolicy,
         Map<String, String> podMonitorLabels,
-        boolean protectReads,
         String operatorNamespace) {
     /** What certificates have always named, and what most clusters have. */
     public static final String USUAL_DOMAIN = "cluster.local";
 
     /** A Kubernetes without anything special. */
-    public static final Platform PLAIN = new Platform(
-            false, USUAL_DOMAIN, List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), false, "ringrift-system");
+    public static final Platform PLAIN =
+            new Platform(false, USUAL_DOMAIN, List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), "ringrift-system");
 
     public Platform {
         imagePullSecrets = List.copyOf(imagePullSecrets);
         podMonitorLabels = Map.copyOf(podMonitorLabels);
-    }
-
-    /** The same with the defaults that a cluster got when it was first seen, which is when it got its agent image. */
-    public Platform asRecordedIn(RingRiftClusterStatus status) {
-        boolean protects =
-                status.agentImage() == null ? protectReads : Boolean.TRUE.equals(status.protectReadsByDefault());
-        return new Platform(
-                assignsUserIds,
-                clusterDomain,
-                imagePullSecrets,
-                imagePullPolicy,
-                podMonitorLabels,
-                protects,
-                operatorNamespace);
     }
 
     /** Labels of an object with those of the user's choice, of which none can replace what the operator finds its objects by. */

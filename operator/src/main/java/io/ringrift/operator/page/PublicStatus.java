@@ -29,7 +29,6 @@ final class PublicStatus {
                 .selector(status.selector())
                 .lastGoodStage(status.lastGoodStage())
                 .agentImage(status.agentImage())
-                .protectReadsByDefault(status.protectReadsByDefault())
                 .correctable(status.correctable())
                 .history(status.history())
                 .conditions(status.conditions())

@@ -136,7 +136,7 @@ final class ClusterObserver {
                 .withAgentImage(
                         Objects.requireNonNullElse(cluster.getSpec().agent().image(), image))
                 .withMembers(ScaleIn.members(cluster))
-                .on(platform.get().asRecordedIn(cluster.knownStatus()))
+                .on(platform.get())
                 .with(ownWorkload(cluster, context));
     }
 

@@ -24,10 +24,6 @@ public interface OperatorConfig {
     /** Labels of all PodMonitors, as KEY=VALUE with commas between. */
     Optional<List<String>> podMonitorLabels();
 
-    /** Whether clusters that are seen for the first time protect reads, unless their spec says otherwise. */
-    @WithDefault("false")
-    boolean newClustersProtectReads();
-
     /** Hosts that {@code spec.rollout.hooks} may name; unset: none. */
     Optional<List<String>> hookHosts();
 

@@ -40,7 +40,6 @@ final class PlatformFinder implements Supplier<Platform> {
                     config.agentImagePullSecrets().orElse(List.of()),
                     pullPolicy(config.agentImagePullPolicy()),
                     labels(config.podMonitorLabels().orElse(List.of())),
-                    config.newClustersProtectReads(),
                     Optional.ofNullable(client.getNamespace()).orElse(Platform.PLAIN.operatorNamespace()));
         }
         return found;

@@ -59,7 +59,6 @@ public final class StatusReport {
                 selector(facts.cluster()),
                 facts.decision().state().lastGoodStage(),
                 facts.agentImage(),
-                previous.protectReadsByDefault(),
                 previous.acceptedSpec(),
                 previous.correctable(),
                 withFirstStage(facts, previous),

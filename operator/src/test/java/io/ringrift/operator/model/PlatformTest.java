@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pods on platforms that are not plain. */
 class PlatformTest {
-    private static final Platform OPENSHIFT = new Platform(
-            true, "cluster.local", List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), false, "operators");
+    private static final Platform OPENSHIFT =
+            new Platform(true, "cluster.local", List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), "operators");
     private static final Platform PRIVATE_REGISTRY = new Platform(
-            false, "cluster.local", List.of("pull", "mirror"), ImagePullPolicy.ALWAYS, Map.of(), false, "operators");
+            false, "cluster.local", List.of("pull", "mirror"), ImagePullPolicy.ALWAYS, Map.of(), "operators");
     private static final String WORK = "containers: [{name: work, image: work}]";
 
     /** Columns: the pod's context, the agent's in the resource, then user and group on a plain platform and on OpenShift; 0 stands for none. */
@@ -236,7 +236,6 @@ class PlatformTest {
                 List.of(),
                 ImagePullPolicy.IF_NOT_PRESENT,
                 Map.of("release", "prometheus", "ringrift.io/cluster", "other", Labels.MANAGED_BY, "me"),
-                false,
                 "operators");
 
         assertThat(DesiredPodMonitor.of(model("").on(platform)).getMetadata().getLabels())

@@ -3,10 +3,8 @@ package io.ringrift.operator.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
-import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.model.TemplateDigest;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentSecurity;
@@ -60,24 +58,13 @@ class SecurityConditionsTest {
     }
 
     @Test
-    void theChartsDefaultHoldsForNewClustersOnlyAndTheSpecWins() {
-        var chart = new Platform(
-                false, "cluster.local", List.of(), Platform.PLAIN.imagePullPolicy(), Map.of(), true, "operators");
-        RingRiftClusterStatus existing = RingRiftClusterStatus.UNKNOWN.withAgentImage("agent");
-        Platform forNew = chart.asRecordedIn(RingRiftClusterStatus.UNKNOWN);
+    void agentsOfEveryVersionAreToldToProtectReadsUnlessTheSpecOpensThem() {
         ClusterModel unset = Clusters.model("");
+        ClusterModel opened = Clusters.model("{stage: 0, security: {protectReads: false}}");
 
-        assertThat(keys(unset.on(forNew))).containsEntry(KEY, "true");
-        assertThat(keys(unset.on(chart.asRecordedIn(existing)))).doesNotContainKey(KEY);
-        assertThat(keys(unset.on(Platform.PLAIN.asRecordedIn(existing.withProtectReadsByDefault(true)))))
-                .containsKey(KEY);
-        assertThat(keys(Clusters.model("{stage: 0, security: {protectReads: false}}")
-                        .on(forNew)))
-                .doesNotContainKey(KEY);
-
-        ClusterModel set = Clusters.model("{stage: 0, security: {protectReads: true}}");
-        assertThat(keys(set)).containsEntry(KEY, "true");
-        assertThat(TemplateDigest.of(set)).isEqualTo(TemplateDigest.of(unset));
+        assertThat(keys(unset)).containsEntry(KEY, "true");
+        assertThat(keys(opened)).containsEntry(KEY, "false");
+        assertThat(TemplateDigest.of(opened)).isEqualTo(TemplateDigest.of(unset));
     }
 
     private static Map<String, String> keys(ClusterModel model) {

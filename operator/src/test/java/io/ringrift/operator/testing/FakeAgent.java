@@ -433,6 +433,7 @@ public final class FakeAgent implements AutoCloseable {
                 .put("config", config())
                 .put("view_hash", "v")
                 .put("draining", false)
+                .put("protect_reads", Boolean.parseBoolean(keys.get("RINGRIFT_PROTECT_READS")))
                 .put(
                         "fallback",
                         JsonObject.of("membership", fallback(fallback), "consensus", fallback(Optional.empty())))

@@ -243,7 +243,7 @@ public final class Keys {
     public static final Key<Boolean> PROTECT_READS = Key.live(
             "RINGRIFT_PROTECT_READS",
             Values.BOOLEAN,
-            "false",
+            "true with a token; otherwise false",
             "Whether reading keys, work, assignments, locks and backups needs the token, except from loopback.");
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",

@@ -166,12 +166,14 @@ final class ConfigParser {
         secretFiles.checkTls();
         LimitedTokens tokens = settings.get(Keys.LIMITED_TOKENS).orElse(LimitedTokens.NONE);
         tokens.ignored().forEach(why -> findings.warn(Keys.LIMITED_TOKENS.name() + ": " + why));
+        var token = secretFiles.authToken();
+        var ring = secretFiles.tokenRing();
         return new Security(
-                secretFiles.authToken(),
+                token,
                 fixed.gossipKeysFile(),
                 fixed.tlsDir(),
-                secretFiles.tokenRing(),
-                settings.value(Keys.PROTECT_READS),
+                ring,
+                settings.get(Keys.PROTECT_READS).orElse(token.isPresent() || ring.isPresent()),
                 tokens,
                 outsidePort());
     }

@@ -53,6 +53,7 @@ class KeyReferenceTest {
                 Keys.AUTH_TOKEN,
                 Keys.AUTH_TOKEN_FILE,
                 Keys.TOKEN_RING_FILE,
+                Keys.PROTECT_READS,
                 Keys.GOSSIP_KEYS_FILE,
                 Keys.TLS_DIR);
     }
