@@ -5,6 +5,7 @@ import io.ringrift.agent.config.keys.Keys;
 import io.ringrift.agent.config.parser.ConfigStart;
 import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.runtime.disk.GroupAccess;
+import io.ringrift.agent.runtime.disk.PrivateDirectory;
 import io.ringrift.agent.telemetry.Logs;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ public final class Main {
                     "[Agent] RINGRIFT_DATA_DIR was not writable: using {0} instead",
                     started.state().config().dataDir());
         }
-        GroupAccess.grant(started.state().config().dataDir());
+        PrivateDirectory.create(started.state().config().dataDir());
+        GroupAccess.grant(started.state().config().dataDir(), System.getenv(IN_A_POD) != null);
         Agent agent = new Agent(started.state(), logs, data);
         try {
             agent.start().toCompletionStage().toCompletableFuture().join();

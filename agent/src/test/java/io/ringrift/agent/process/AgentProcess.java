@@ -126,7 +126,11 @@ public final class AgentProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(within);
         command.addAll(program);
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(key -> key.startsWith("RINGRIFT_") || key.startsWith("RAFT_"));
+        builder.environment()
+                .keySet()
+                .removeIf(key -> key.startsWith("RINGRIFT_")
+                        || key.startsWith("RAFT_")
+                        || key.equals("KUBERNETES_SERVICE_HOST"));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true).redirectOutput(log().toFile()).directory(directory.toFile());
         try {

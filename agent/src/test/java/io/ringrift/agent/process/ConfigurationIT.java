@@ -7,12 +7,15 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Configuration as its users meet it: exit status 78, the watched directory, the pushed document. */
 class ConfigurationIT {
@@ -90,6 +93,21 @@ class ConfigurationIT {
             assertThat(agent.code("PUT", "/config", old, "Authorization", "Bearer " + TOKEN))
                     .isEqualTo(409);
             assertThat(generation(agent)).isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RINGRIFT_LOG_LEVEL, INFO, rwxrwx---", "KUBERNETES_SERVICE_HOST, 127.0.0.1, rwxrwxr-x"})
+    void anExistingDataDirectoryIsClosedToOthersExceptInAPod(String key, String value, String mode) throws IOException {
+        Path data = Files.createDirectory(root.resolve("data"));
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (AgentProcess agent = alone(Map.of(key, value))) {
+            agent.start();
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> agent.get("/status").isPresent());
+
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
+                    .isEqualTo(mode);
         }
     }
 
