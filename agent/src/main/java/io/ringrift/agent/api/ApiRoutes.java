@@ -2,6 +2,7 @@ package io.ringrift.agent.api;
 
 import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
+import io.ringrift.agent.api.tokens.ReportMasking;
 import io.ringrift.agent.http.RouteTable;
 import java.util.List;
 
@@ -17,10 +18,11 @@ final class ApiRoutes {
             SwimRoutes swim,
             StateRoutes state,
             OutputRoutes output,
-            RaftRoutes raft) {
+            RaftRoutes raft,
+            ReportMasking masking) {
         return RouteTable.of(List.of(
-                state.table(),
-                output.table(),
+                masking.around(state.table()),
+                masking.around(output.table()),
                 agent.table(),
                 leader.table(),
                 peers.table(),

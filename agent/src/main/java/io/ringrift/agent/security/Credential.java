@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The cluster's credential as this agent holds it now.
@@ -42,6 +43,14 @@ public final class Credential {
         boolean isCurrent = matches(present.current(), presented);
         boolean isPrevious = matches(present.previous(), presented) && now.compareTo(present.previousUntil()) < 0;
         return isCurrent || isPrevious || ring.stream().anyMatch(token -> token.matches(presented));
+    }
+
+    /** Every token that may still be accepted. */
+    public List<Secret> known() {
+        Held present = held.get();
+        return Stream.concat(Stream.of(present.current(), present.previous()).flatMap(Optional::stream), ring.stream())
+                .distinct()
+                .toList();
     }
 
     /** Puts another ring in force at {@code now}. Tokens that it lacks end at once. */

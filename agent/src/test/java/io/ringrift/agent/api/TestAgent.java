@@ -7,6 +7,7 @@ import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.api.status.WallClock;
+import io.ringrift.agent.api.tokens.ReportMasking;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.ConsensusMode;
@@ -214,7 +215,8 @@ final class TestAgent implements AutoCloseable {
                 new SwimRoutes(agent.view::get, SwimApi.off(), new WallClock(STARTED)),
                 new StateRoutes(agent.dependencies.state()),
                 new OutputRoutes(agent.dependencies.output()),
-                new RaftRoutes(agent.dependencies.raft()));
+                new RaftRoutes(agent.dependencies.raft()),
+                new ReportMasking(agent.credential, agent.view::get));
     }
 
     /** The value of one line of /metrics, labels included in the name; NaN where there is none. */

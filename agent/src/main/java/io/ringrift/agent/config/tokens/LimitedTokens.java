@@ -2,6 +2,7 @@ package io.ringrift.agent.config.tokens;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringrift.agent.config.Secret;
 import java.net.URLDecoder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,6 +61,20 @@ public record LimitedTokens(Map<String, LimitedToken> byHash, List<String> ignor
     /** Whether a bearer token is meant as a limited one, valid or not. */
     public static boolean isLimited(String presented) {
         return TOKEN.matcher(presented).matches();
+    }
+
+    /** The part of a limited token that its name does not give away. */
+    public static Secret randomPart(String token) {
+        return new Secret(token.substring(token.lastIndexOf('_') + 1));
+    }
+
+    /** The places in a text that hold one of these tokens. */
+    public Stream<MatchResult> findIn(String text) {
+        return byHash.isEmpty()
+                ? Stream.empty()
+                : TOKEN.matcher(text)
+                        .results()
+                        .filter(match -> find(match.group()).isPresent());
     }
 
     /** The time of this lookup reveals nothing, because it depends only on the hash. */
