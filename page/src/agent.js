@@ -1,7 +1,10 @@
 // The page of one agent: its view of its cluster, from GET /status and, as things happen, GET /events.
 
+import { hasQueue, serviceOf } from "./agent-service.js";
 import { accusation, accusersOf, inOrder, ladderOf, stageOf, STATES, told } from "./model.js";
-import { ask, encoded, repeat } from "./net.js";
+import { ask, encoded, NO_ANSWER, repeat } from "./net.js";
+import { pointerReleased } from "./pointer.js";
+import { explain, offNote } from "./work/refusals.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./model.js").Gate} Gate */
@@ -44,6 +47,8 @@ export class AgentSource {
   #members = new Map();
   /** @type {string[]} */
   #order = [];
+  /** @type {any} the latest one */
+  #status = null;
   #self = "";
   /** @type {Record<string, string>} by protocol */
   #modes = {};
@@ -51,6 +56,7 @@ export class AgentSource {
   /** @type {EventSource | null} */
   #stream = null;
   #willPublish = false;
+  #isAskingWork = false;
   #changed;
   #heard;
 
@@ -76,9 +82,10 @@ export class AgentSource {
     try {
       const status = await ask("status");
       this.#takeStatus(status, asked);
-      this.#publish();
-      await Promise.all([this.#askWhy(), this.#askWork(status.swim_raft.raft)]);
       this.#heard(null);
+      this.#publish();
+      void this.#askWork();
+      await this.#askWhy();
     } catch (problem) {
       this.#heard(String(/** @type {Error} */ (problem).message));
     }
@@ -88,11 +95,15 @@ export class AgentSource {
   }
 
   #publish() {
+    if (this.#status === null) {
+      return;
+    }
     if (this.#order.length !== this.#members.size || !this.#order.every((id) => this.#members.has(id))) {
       this.#order = [...this.#members.keys()].sort(inOrder);
     }
     this.#cluster.members = this.#order.flatMap((id) => this.#members.get(id) ?? []);
     this.#cluster.ladder = ladderOf(this.#cluster.members);
+    Object.assign(this.#cluster, serviceOf(this.#status, this.#cluster));
     this.#changed(this.#cluster);
   }
 
@@ -100,7 +111,8 @@ export class AgentSource {
   #publishSoon() {
     if (!this.#willPublish) {
       this.#willPublish = true;
-      requestAnimationFrame(() => {
+      requestAnimationFrame(async () => {
+        await pointerReleased();
         this.#willPublish = false;
         this.#publish();
       });
@@ -109,6 +121,7 @@ export class AgentSource {
 
   /** What an event said since the question was asked is newer than the answer. @param {any} status @param {number} asked */
   #takeStatus(status, asked) {
+    this.#status = status;
     this.#self = status.node_id;
     this.#modes = { membership: status.swim_raft.membership_mode, consensus: status.swim_raft.consensus_mode };
     this.#cluster.name = status.cluster;
@@ -159,12 +172,21 @@ export class AgentSource {
     );
   }
 
-  /** @param {{enabled: boolean, available: boolean, message?: string}} raft */
-  async #askWork({ enabled, available, message }) {
-    const off = !enabled || this.#modes.consensus === "bully";
-    if (off || !available) {
+  /** Work may wait for a leader, and must not delay the next status. */
+  async #askWork() {
+    if (!this.#isAskingWork) {
+      this.#isAskingWork = true;
+      await this.#readWork();
+      this.#isAskingWork = false;
+      this.#publish();
+    }
+  }
+
+  async #readWork() {
+    const { available, message = "Raft is not available." } = this.#status.swim_raft.raft;
+    if (!hasQueue(this.#status) || !available) {
+      this.#cluster.workNote = hasQueue(this.#status) ? message : await offNote();
       this.#cluster.work = null;
-      this.#cluster.workNote = off ? await offNote() : (message ?? "Raft is not available.");
       return;
     }
     try {
@@ -182,8 +204,10 @@ export class AgentSource {
         node: item.claimed_by,
       }));
     } catch (problem) {
-      this.#cluster.work = null;
-      this.#cluster.workNote = String(/** @type {Error} */ (problem).message);
+      if (/** @type {Error} */ (problem).message !== NO_ANSWER) {
+        this.#cluster.workNote = await explain(/** @type {Error} */ (problem));
+        this.#cluster.work = null;
+      }
     }
   }
 
@@ -272,15 +296,4 @@ function gates({ config, fallback, leader, swim_raft: modes }) {
     gate("one leader", leader.id !== null, leader.id ?? "no leader"),
     ...(enabled ? [gate("Raft available", available, available ? "" : message), gate("data intact", !lost, lost ? message : "")] : []),
   ];
-}
-
-/** Only a voter that has run Raft knows what a suspended queue holds. */
-async function offNote() {
-  const rule = "There is a queue from stage 3 on, unless consensus.mode is bully.";
-  const last = await ask("raft/suspended").catch(() => null);
-  if (!last || last.empty) {
-    return rule;
-  }
-  const held = last.nodes.reduce((/** @type {number} */ sum, /** @type {{held: number}} */ node) => sum + node.held, 0);
-  return `The queue is suspended. Waiting items: ${last.pending}, running: ${held}. ${rule}`;
 }

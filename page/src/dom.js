@@ -1,5 +1,7 @@
 // Elements. What comes from a cluster gets in as text and as nothing else.
 
+import { arrange, patch, patchChildren } from "./patch.js";
+
 const SVG = "http://www.w3.org/2000/svg";
 
 /**
@@ -37,10 +39,10 @@ export function set(target, attributes) {
   }
 }
 
-/** @param {Node} target @param {string} text */
+/** @param {Element} target @param {string} text */
 export function write(target, text) {
   if (target.textContent !== text) {
-    target.textContent = text;
+    patchChildren(target, text ? [text] : []);
   }
 }
 
@@ -54,7 +56,7 @@ export function find(id) {
 }
 
 /**
- * Draws a part of the page anew where what it shows has changed, so that reading and selecting text in it is not disturbed.
+ * Keeps a part of the page up to date. Its nodes are reused, so listeners belong on the target.
  * @template T
  * @param {HTMLElement} target
  * @param {(value: T) => (Node | string)[]} draw
@@ -66,13 +68,13 @@ export function part(target, draw) {
     const next = JSON.stringify(value);
     if (next !== shown) {
       shown = next;
-      target.replaceChildren(...draw(value));
+      patchChildren(target, draw(value));
     }
   };
 }
 
 /**
- * Keeps a list as it should be: only what differs is drawn anew, and the focus stays with whom it was.
+ * Keeps a list up to date. An item keeps its nodes, and their first listeners, for as long as it is listed.
  * @template T
  * @param {Element} target
  * @param {(item: T) => string} nameOf tells items apart
@@ -84,38 +86,16 @@ export function list(target, nameOf, draw) {
   let drawn = new Map();
   return (items) => {
     const next = new Map();
-    /** @type {HTMLElement | null} */
-    let focused = null;
     for (const item of items) {
       const name = nameOf(item);
       const shown = JSON.stringify(item);
       const before = drawn.get(name);
-      if (before?.shown === shown) {
-        next.set(name, before);
-        continue;
+      if (before && before.shown !== shown) {
+        patch(before.node, draw(item));
       }
-      const node = draw(item);
-      if (before?.node.contains(document.activeElement)) {
-        focused = node.querySelector("a, button");
-      }
-      next.set(name, { shown, node });
+      next.set(name, { shown, node: before?.node ?? draw(item) });
     }
     drawn = next;
     arrange(target, [...next.values()].map(({ node }) => node));
-    focused?.focus({ preventScroll: true });
   };
-}
-
-/** Moves as few as it takes. @param {Element} target @param {Element[]} nodes */
-function arrange(target, nodes) {
-  const wanted = new Set(nodes);
-  [...target.children].filter((node) => !wanted.has(node)).forEach((node) => node.remove());
-  let at = target.firstElementChild;
-  for (const node of nodes) {
-    if (node === at) {
-      at = at.nextElementSibling;
-    } else {
-      target.insertBefore(node, at);
-    }
-  }
 }

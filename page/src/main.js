@@ -1,9 +1,12 @@
 import { AgentSource } from "./agent.js";
+import { banner, headlines } from "./banner.js";
+import { heard } from "./connection.js";
 import { element, find, list, part, write } from "./dom.js";
 import { accusation, count, STATES, summary } from "./model.js";
-import { ask, encoded } from "./net.js";
+import { ask, encoded, onSilence } from "./net.js";
 import { address, watchOperator } from "./operator.js";
 import { clock, gate, happening, poolList, queue, row, rung } from "./panels.js";
+import { watchPointer } from "./pointer.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
 import { WorkView } from "./work/view.js";
 
@@ -12,6 +15,9 @@ import { WorkView } from "./work/view.js";
 
 const AGAIN_MS = 2_000;
 
+/** The steps of a chosen member arrive within this time. */
+const REVEAL_MS = 1_000;
+
 /** As many of those in trouble as are listed; the ring shows all. */
 const MOST_LISTED = 50;
 
@@ -19,9 +25,11 @@ const MOST_LISTED = 50;
 let shown = null;
 /** @type {string | null} */
 let chosen = null;
+let chosenAt = 0;
 
 const ring = new Ring(find("ring"), choose);
 const parts = {
+  banner: part(find("banner"), banner),
   legend: part(find("legend"), legend),
   accused: list(find("accused"), (/** @type {Member} */ member) => member.id, accused),
   ladder: list(find("ladder"), ({ stage }) => String(stage), rung),
@@ -37,6 +45,7 @@ const parts = {
 function show(cluster) {
   shown = cluster;
   find("cluster").hidden = cluster === null;
+  find("banner").hidden = cluster === null;
   if (cluster === null) {
     write(find("summary"), "There is no cluster yet.");
     return;
@@ -44,6 +53,7 @@ function show(cluster) {
   document.title = `${cluster.name} · RingRift`;
   write(find("name"), cluster.name);
   write(find("summary"), summary(cluster));
+  parts.banner(headlines(cluster));
   write(find("leader"), cluster.leader.id ?? "nobody");
   write(find("epoch"), `epoch ${cluster.leader.epoch}${cluster.leader.source ? `, elected by ${cluster.leader.source}` : ""}`);
   write(find("progress"), cluster.progress);
@@ -85,6 +95,7 @@ function explain({ id, state, accusers }) {
       if (explained === subject) {
         steps = why.steps;
         show(shown);
+        reveal();
       }
     })
     .catch(() => {}); // it has just gone, or the agent has: the next look says so
@@ -93,7 +104,16 @@ function explain({ id, state, accusers }) {
 /** @param {string} id */
 function choose(id) {
   chosen = id;
+  chosenAt = performance.now();
   show(shown);
+  reveal();
+}
+
+/** Only a choice scrolls the page; later changes of the member do not. */
+function reveal() {
+  if (performance.now() - chosenAt < REVEAL_MS) {
+    find("member").scrollIntoView({ block: "nearest" });
+  }
 }
 
 /** @param {Member} member */
@@ -123,13 +143,6 @@ function about(one) {
   ]);
 }
 
-/** @param {string | null} trouble */
-function heard(trouble) {
-  const words = trouble === null ? "live" : `connection failed, retrying: ${trouble}`;
-  write(find("connection"), words);
-  document.body.classList.toggle("stale", trouble !== null);
-}
-
 find("find").addEventListener("input", (event) => {
   const words = /** @type {HTMLInputElement} */ (event.target).value.trim().toLowerCase();
   const found = words && shown?.members.find((member) => member.id.toLowerCase().includes(words));
@@ -154,7 +167,7 @@ async function start() {
       );
     } else {
       new AgentSource(show, heard);
-      new WorkView();
+      new WorkView(() => shown?.service?.ok ?? true);
     }
   } catch (problem) {
     heard(String(/** @type {Error} */ (problem).message));
@@ -162,4 +175,6 @@ async function start() {
   }
 }
 
+watchPointer();
+onSilence(heard);
 void start();

@@ -10,10 +10,13 @@
  * @property {string} since when it came to be so, RFC 3339; "": not known
  * @property {number} stage that it runs; -1: modes of its own, or not known
  * @property {string[]} accusers who holds what led to its state against it
+ * @property {boolean} [voter]
+ * @property {string} [cause] why it is down, a clause
  * @property {string} [note] what else is known of it
  */
 
 /** @typedef {{id: string | null, epoch: number, source: string | null}} Leader */
+/** @typedef {{ok: boolean, text: string}} Service whether the cluster serves, and who votes, in sentences */
 /** @typedef {{name: string, verdict: Verdict, evidence: string}} Gate */
 /** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string}} Happening */
 /** @typedef {{id: string, type: string, status: string, node: string | null}} Work */
@@ -33,6 +36,8 @@
  * @typedef {object} Cluster
  * @property {string} name
  * @property {Leader} leader
+ * @property {Service | null} [service]
+ * @property {string[]} [alerts] sentences for the first screen
  * @property {Member[]} members in the order of their names
  * @property {boolean} named whether members are known by name, or only how many there are of each state
  * @property {boolean} explains whether whoever answers knows the steps that led to a member's state

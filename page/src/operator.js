@@ -1,7 +1,7 @@
 // The operator's page: all clusters in brief, and one of them as its resource's status has it.
 
 import { inOrder, ladder, newestFirst, otherModes } from "./model.js";
-import { ask, encoded, repeat } from "./net.js";
+import { ask, decoded, encoded, repeat } from "./net.js";
 import { drains, queueNote, suspension } from "./waits.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -80,7 +80,7 @@ export function watchOperator(listed, changed, heard) {
 
 /** The one that the address names; else one that needs a look. @param {Brief[]} clusters */
 function choice(clusters) {
-  const wanted = decodeURIComponent(location.hash.slice(1));
+  const wanted = decoded(location.hash.slice(1));
   return (
     clusters.find((cluster) => address(cluster) === wanted) ??
     clusters.find((cluster) => cluster.phase === "Degraded") ??

@@ -76,7 +76,7 @@ export class Ring {
     this.#choose = choose;
     svg.append(this.#chosen, this.#halo, this.#marks, this.#lines);
     svg.addEventListener("click", (event) => {
-      const id = event.target instanceof Element && event.target.getAttribute("data-member");
+      const id = event.target instanceof Element && (event.target.getAttribute("data-member") ?? event.target.getAttribute("data-name"));
       if (id) {
         choose(id);
       }
@@ -150,7 +150,7 @@ export class Ring {
     const side = Math.abs(at.x) < 8 ? "middle" : at.x > 0 ? "start" : "end";
     const x = side === "middle" ? at.x : at.x + Math.sign(at.x) * 20;
     const y = side === "middle" ? at.y + Math.sign(at.y) * 20 + 3 : at.y + 3.5;
-    const made = shape("text", { x: x.toFixed(1), y: y.toFixed(1), "text-anchor": side, "aria-hidden": "true" });
+    const made = shape("text", { x: x.toFixed(1), y: y.toFixed(1), "text-anchor": side, "aria-hidden": "true", "data-name": id });
     made.textContent = label(id);
     this.#marks.append(made);
     return made;

@@ -38,6 +38,6 @@ test("the operator's page shows a suspension, the modes that run, and a held dra
 test("a voter's page shows a suspension", async () => {
   const last = { empty: false, pending: 40, nodes: [{ held: 2 }, { held: 1 }] };
   await looking({ "/status": agentStatus(["demo-0", "demo-1"]), "/raft/suspended": last }, (page) =>
-    page.locator("#work", { hasText: "The queue is suspended. Waiting items: 40, running: 3." }).waitFor(),
+    page.locator("#work", { hasText: "The queue is suspended, with 40 pending and 3 in progress." }).waitFor(),
   );
 });

@@ -161,7 +161,7 @@ async function logIn(page) {
     route.request().headers().authorization === `Bearer ${TOKEN}` ? route.continue() : route.fulfill({ status: 401, json: { error: "Reads are protected" } }),
   );
   await page.reload();
-  await page.locator("#work-problem", { hasText: "Reads are protected" }).waitFor();
+  await page.locator("#login").waitFor();
   assert.equal(await page.locator("#items tr").count(), 0);
   await page.getByLabel("Token").fill(TOKEN);
   await page.getByRole("button", { name: "Show work" }).click();

@@ -22,6 +22,9 @@ export function bar(counts) {
 export function facts(all) {
   const rows = all
     .filter(({ text }) => text)
-    .flatMap(({ name, text, href }) => [element("dt", {}, name), element("dd", {}, href ? element("a", { href }, text) : text)]);
+    .flatMap(({ name, text, href }) => [
+      element("dt", { "data-key": name }, name),
+      element("dd", { "data-key": name }, href ? element("a", { href }, text) : text),
+    ]);
   return rows.length === 0 ? [] : [element("dl", {}, ...rows)];
 }

@@ -13,6 +13,7 @@ const DOCUMENTS = { error: "Error", result: "Result", progress: "Progress", conf
 
 export class ItemPanel {
   #id = "";
+  #isSettling = false;
   #facts = part(find("item-facts"), facts);
   #attempts = part(find("item-attempts"), attempts);
   #documents = part(find("item-documents"), documents);
@@ -21,21 +22,28 @@ export class ItemPanel {
   /** @param {() => void} chosen is called when the user wants another attempt's output */
   constructor(chosen) {
     this.#output = new OutputPanel(chosen);
+    // Whoever has begun to read or to move on is not taken back.
+    for (const name of ["wheel", "pointerdown", "keydown"]) {
+      addEventListener(name, () => (this.#isSettling = false), { passive: true });
+    }
   }
 
   /** @param {import("./model.js").Selection} selection */
   async refresh(selection) {
     const { id } = selection;
-    const opened = id !== this.#id;
-    this.#id = id;
-    find("item").hidden = id === "";
     if (id === "") {
+      this.#close();
       return;
     }
-    write(find("item-title"), id);
     set(find("close-item"), { href: hashOf({ ...selection, id: "" }) });
     // An item that was deleted or forgotten is no problem of the view, so its message stands in the panel.
-    const item = await ask(`work/${encoded(id)}?consistency=stale`).catch((/** @type {Error} */ problem) => problem.message);
+    const item = await ask(`work/${encoded(id)}?consistency=stale`).catch((/** @type {Error} */ problem) =>
+      problem.cause === 404 || problem.cause === 400 ? problem.message : Promise.reject(problem),
+    );
+    const opened = id !== this.#id;
+    this.#id = id;
+    find("item").hidden = false;
+    write(find("item-title"), id);
     const found = typeof item === "object";
     this.#facts(found ? factsOf(item) : [{ name: "Problem", text: item }]);
     this.#attempts(item.history ?? []);
@@ -44,10 +52,38 @@ export class ItemPanel {
     );
     find("item-output").hidden = !found || item.attempt === 0;
     if (opened) {
-      find("item-title").scrollIntoView({ block: "nearest" });
+      this.reveal();
     }
     if (found && item.attempt > 0) {
       await this.#output.refresh(item);
+    }
+  }
+
+  reveal() {
+    if (this.#id !== "") {
+      this.#isSettling = true;
+      find("item-title").focus({ preventScroll: true });
+      find("item").scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  /** Panels above may have loaded after the item was revealed, and pushed it out of view. */
+  settle() {
+    if (this.#isSettling) {
+      this.reveal();
+    }
+    this.#isSettling = false;
+  }
+
+  /** The focus returns to the item's row, if that is listed. */
+  #close() {
+    const hadFocus = find("item").contains(document.activeElement);
+    const row = [...find("items").querySelectorAll("a")].find((link) => link.textContent === this.#id);
+    const wasOpen = this.#id !== "";
+    this.#id = "";
+    find("item").hidden = true;
+    if (wasOpen && (hadFocus || document.activeElement === document.body)) {
+      /** @type {HTMLElement | null} */ (row ?? find("items").closest("[tabindex]"))?.focus();
     }
   }
 }
@@ -83,4 +119,7 @@ function attempts(history) {
 
 /** @param {{title: string, text: string}[]} all */
 const documents = (all) =>
-  all.flatMap(({ title, text }) => [element("h3", {}, title), element("pre", { tabindex: "0", role: "group", "aria-label": title }, text)]);
+  all.flatMap(({ title, text }) => [
+    element("h3", { "data-key": title }, title),
+    element("pre", { class: "verbatim", "data-key": title, tabindex: "0", role: "group", "aria-label": title }, text),
+  ]);

@@ -35,6 +35,9 @@ export const prefixOf = (id) => /^(.*[-_.:])\d+$/.exec(id)?.[1] ?? "";
 /** @param {Counts} counts @param {readonly string[]} statuses */
 export const sum = (counts, statuses) => statuses.reduce((total, status) => total + (counts[status] ?? 0), 0);
 
+/** @param {{paused: boolean, limit: number | null}} type */
+export const isPaused = ({ paused, limit }) => paused || limit === 0;
+
 /** @param {number} value */
 export const formatCount = (value) => value.toLocaleString("en-US");
 

@@ -1,7 +1,8 @@
 // What one attempt of a work item has printed.
 
 import { element, find, part } from "../dom.js";
-import { ask, encoded } from "../net.js";
+import { ask, encoded, NO_ANSWER } from "../net.js";
+import { hasSelection } from "../patch.js";
 import { formatCount, queryOf, terminalText } from "./model.js";
 
 /** @typedef {{text: string} | {note: string}} Section the job's own text, or a remark of the page */
@@ -11,6 +12,8 @@ const FOLLOW_PIXELS = 20;
 
 export class OutputPanel {
   #item = "";
+  /** @type {{attempt: string, sections: Section[]}} */
+  #shown = { attempt: "", sections: [] };
   #choice = /** @type {HTMLSelectElement} */ (find("output-attempt"));
   #box = find("output");
   #options = part(this.#choice, (/** @type {number[]} */ attempts) => [
@@ -32,12 +35,15 @@ export class OutputPanel {
     if (opened) {
       this.#item = `${id} ${created}`;
       this.#choice.value = "";
+      this.#shown = { attempt: "", sections: [] };
       this.#sections([]);
     }
     const attempt = this.#choice.value;
-    const output = await ask(`work/${encoded(id)}/output${queryOf({ attempt })}`).catch((/** @type {Error} */ problem) => problem.message);
-    if (typeof output === "string") {
-      this.#sections([{ note: output }]);
+    const output = await ask(`work/${encoded(id)}/output${queryOf({ attempt })}`).catch((/** @type {Error} */ problem) => problem);
+    if (output instanceof Error) {
+      const kept = attempt === this.#shown.attempt ? this.#shown.sections : [];
+      const why = output.message === NO_ANSWER ? "the agent does not answer" : output.message;
+      this.#sections([...kept, { note: `[${kept.length > 0 ? "Newer output" : "The output"} cannot be read: ${why}]` }]);
       return;
     }
     const wanted = this.#choice.value;
@@ -45,8 +51,9 @@ export class OutputPanel {
     this.#choice.value = wanted;
     find("output-choice").hidden = wanted === "" && output.attempts.every((/** @type {number} */ each) => each === output.attempt);
     const follows = this.#box.scrollHeight - this.#box.scrollTop - this.#box.clientHeight < FOLLOW_PIXELS;
-    this.#sections(sectionsOf(output));
-    if (follows) {
+    this.#shown = { attempt, sections: sectionsOf(output) };
+    this.#sections(this.#shown.sections);
+    if (follows && !hasSelection(this.#box)) {
       this.#box.scrollTop = this.#box.scrollHeight;
     }
   }

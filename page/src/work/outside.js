@@ -12,9 +12,13 @@ const SILENT_SECONDS = 60;
 export class OutsideWorkers {
   #rows = list(find("outside-workers"), (/** @type {WorkerRow} */ row) => row.node, workerRow);
 
-  async refresh() {
+  /** Only a leader knows them. @param {unknown} _selection @param {unknown} _sweeps @param {boolean} serves */
+  async refresh(_selection, _sweeps, serves) {
     // The other panels report what keeps this from being read.
-    const { workers } = await ask("members/outside").catch(() => ({ workers: [] }));
+    const { workers } = serves ? await ask("members/outside").catch(() => ({})) : {};
+    if (!workers) {
+      return;
+    }
     find("outside").hidden = workers.length === 0;
     this.#rows(workers.map(rowOf));
   }
@@ -34,7 +38,7 @@ function rowOf({ node_id: node, cordoned, heard_seconds_ago: seconds, held, work
 
 /** @param {WorkerRow} row */
 function workerRow({ node, cordoned, heard, silent, ids, more }) {
-  const links = ids.flatMap((id) => [element("a", { href: hashOf({ id }) }, id), " "]);
+  const links = ids.flatMap((id) => [element("a", { href: hashOf({ id }), "data-key": id }, id), " "]);
   return element(
     "tr",
     {},

@@ -3,7 +3,7 @@
 import { element, find, list, part, write } from "../dom.js";
 import { ask } from "../net.js";
 import { bar } from "./elements.js";
-import { describeProgress, formatCount, formatDuration, formatRate, hashOf, queryOf, STATUSES } from "./model.js";
+import { describeProgress, formatCount, formatDuration, formatRate, hashOf, isPaused, queryOf, STATUSES } from "./model.js";
 import { RateMeter } from "./rates.js";
 import { countsOf, describeSweep, isPartlyKept } from "./sweep-model.js";
 
@@ -16,6 +16,9 @@ const COLUMNS = ["Type", ...STATUSES.map((status) => status.charAt(0).toUpperCas
 export class Overview {
   #filter = { sweep: "", prefix: "", type: "" };
   #rates = new RateMeter(this.#filter);
+  #paused = "";
+  /** @type {Progress | null} what is shown, without its estimate */
+  #reached = null;
   #progress = part(find("sweep"), progress);
   #types = list(find("types"), (/** @type {TypeRow} */ row) => row.type, typeRow);
   #names = part(find("type-names"), (/** @type {string[]} */ names) => names.map((value) => element("option", { value })));
@@ -24,21 +27,30 @@ export class Overview {
     find("type-columns").append(...COLUMNS.map((name) => element("th", { scope: "col" }, name)));
   }
 
-  /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps */
-  async refresh({ sweep, prefix, type }, sweeps) {
-    if (queryOf({ sweep, prefix, type }) !== queryOf(this.#filter)) {
+  /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps @param {boolean} serves */
+  async refresh({ sweep, prefix, type }, sweeps, serves) {
+    if (!serves || queryOf({ sweep, prefix, type }) !== queryOf(this.#filter)) {
       this.#filter = { sweep, prefix, type };
       this.#rates = new RateMeter(this.#filter);
     }
     const [stats] = await Promise.all([
       ask(`work/stats${queryOf({ by: "type", sweep, prefix, type, consistency: "stale" })}`),
       // Rates need a leader, and the counts are worth showing without one.
-      this.#rates.sample().catch(() => {}),
+      serves && this.#rates.sample().catch(() => {}),
     ]);
+    const unfinished = Object.values(stats.types).filter((each) => each.pending + each.claimed + each.running > 0);
+    const paused = unfinished.filter((each) => isPaused(each) && each.pending > 0).map((each) => each.work_type).join(", ");
+    if (paused !== this.#paused) {
+      // The rate before a pause, or during it, says nothing about the time after it.
+      this.#paused = paused;
+      this.#rates = new RateMeter(this.#filter);
+    }
     const rates = this.#rates.byType();
-    const perSecond = rates && [...rates.values()].reduce((total, rate) => total + rate.ended, 0);
+    const moves = !paused && unfinished.every((each) => each.claimed + each.running > 0 || this.#rates.hasEndedRecently(each.work_type));
+    const perSecond = rates && moves ? [...rates.values()].reduce((total, rate) => total + rate.ended, 0) : null;
     const counts = Object.fromEntries([...STATUSES, "total"].map((name) => [name, stats[name]]));
-    this.#progress(progressOf(sweep, counts, sweeps, perSecond));
+    this.#reached = progressOf(sweep, counts, sweeps, null);
+    this.#progress(withNote(progressOf(sweep, counts, sweeps, perSecond), paused && `Paused: ${paused}.`));
     this.#types(
       Object.values(stats.types).map((each) => ({
         type: each.work_type,
@@ -56,7 +68,18 @@ export class Overview {
     }
     write(find("more-types"), stats.more_types > 0 ? `${formatCount(stats.more_types)} more types are not listed. Filter by type to see one.` : "");
   }
+
+  /** Withdraws the estimate while work cannot be read. @param {string} note */
+  halt(note) {
+    this.#rates = new RateMeter(this.#filter);
+    if (this.#reached) {
+      this.#progress(withNote(this.#reached, note));
+    }
+  }
 }
+
+/** @param {Progress} progress @param {string} note */
+const withNote = ({ counts, text }, note) => ({ counts, text: note ? `${text} ${note}` : text });
 
 /**
  * @param {string} name of the selected sweep, if any
@@ -87,8 +110,9 @@ function progress({ counts, text }) {
 function typeRow({ type, sweep, prefix, counts, note, waiting, ending, failing }) {
   const cells = STATUSES.map((status) => {
     const count = counts[status] ?? 0;
-    const link = element("a", { href: hashOf({ sweep, prefix, type, status }), "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
-    return element("td", status === "failed" && count > 0 ? { class: "bad" } : {}, count > 0 ? link : "0");
+    // A count of 0 is a link too, so that it keeps the focus while it changes.
+    const link = element("a", { href: hashOf({ sweep, prefix, type, status }), class: count > 0 ? "" : "none", "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
+    return element("td", status === "failed" && count > 0 ? { class: "bad" } : {}, link);
   });
   return element(
     "tr",

@@ -7,6 +7,8 @@ import { queryOf } from "./model.js";
 
 const WINDOW_SECONDS = 300;
 
+const RECENT_MS = 10_000;
+
 /** A sample has at most this many items, however fast work ends. */
 const PAGE = 500;
 const MAX_ITEMS = 20_000;
@@ -15,6 +17,8 @@ const MAX_ITEMS = 20_000;
 export class RateMeter {
   /** @type {Sample[]} */
   #samples = [];
+  /** @type {Map<string, number>} by type */
+  #lastEnded = new Map();
   #cursor = "now";
   #sampledAt = 0;
   #filter;
@@ -29,6 +33,7 @@ export class RateMeter {
     const now = performance.now();
     /** @type {{work_type: string, status: string, changed_at: string}[]} */
     const items = page.items;
+    items.forEach((item) => this.#lastEnded.set(item.work_type, now));
     const full = items.length === PAGE;
     // After a full page the rest is skipped, so the sample covers only the time of its own items.
     const millis = full ? Date.parse(items.at(-1)?.changed_at ?? "") - Date.parse(items[0]?.changed_at ?? "") : now - this.#sampledAt;
@@ -37,6 +42,11 @@ export class RateMeter {
     }
     this.#cursor = full ? "now" : page.cursor;
     this.#sampledAt = now;
+  }
+
+  /** @param {string} type */
+  hasEndedRecently(type) {
+    return performance.now() - (this.#lastEnded.get(type) ?? -RECENT_MS) < RECENT_MS;
   }
 
   /** @param {Sample} sample */

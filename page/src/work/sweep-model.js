@@ -10,7 +10,7 @@ import { describeEnded, describeTimeLeft, ENDED, formatCount, sum } from "./mode
  * @property {number} submitted
  * @property {boolean} submission_complete
  * @property {number} pending
- * @property {number} running
+ * @property {number} running includes claimed items, so the page calls it "in progress"
  * @property {number} completed
  * @property {number} failed
  * @property {number} cancelled
@@ -21,6 +21,7 @@ import { describeEnded, describeTimeLeft, ENDED, formatCount, sum } from "./mode
  * @property {number} pinned_bytes
  * @property {boolean} reading
  * @property {boolean} behind
+ * @property {boolean} [paused] whether its type is; the page adds this
  * @property {number} failed_attempts
  * @property {{work_id: string, error: string} | null} last_error
  */
@@ -66,12 +67,15 @@ export function describeSweep(sweep, perSecond) {
 }
 
 /** @param {Sweep} sweep @returns {{text: string, bad: boolean}} */
-export function stateOf({ behind, reading, submission_complete: complete, pending, running, held, size, submitted }) {
+export function stateOf({ paused, behind, reading, submission_complete: complete, pending, running, held, size, submitted }) {
+  if (paused && pending > 0) {
+    return { text: running > 0 ? `paused, ${formatCount(running)} still in progress` : "paused", bad: false };
+  }
   if (behind && pending > 0) {
     return { text: reading ? "waiting for its collector" : "blocked: results are not being collected", bad: !reading };
   }
   if (running + pending > 0) {
-    return { text: running > 0 ? `${formatCount(running)} running` : `${formatCount(pending)} pending`, bad: false };
+    return { text: running > 0 ? `${formatCount(running)} in progress` : `${formatCount(pending)} pending`, bad: false };
   }
   if (!complete) {
     const missing = size === null ? "submission not finished" : `${formatCount(size - submitted)} not submitted`;

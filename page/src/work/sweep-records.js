@@ -1,7 +1,7 @@
 // Reads the records of the sweeps that a selection touches.
 
 import { ask, encoded } from "../net.js";
-import { queryOf } from "./model.js";
+import { isPaused, queryOf } from "./model.js";
 
 /** @typedef {import("./sweep-model.js").Sweep} Sweep */
 
@@ -11,9 +11,6 @@ import { queryOf } from "./model.js";
  * @property {Sweep[]} all those that match the prefix and the type, newest first
  * @property {Sweep | null} selected
  */
-
-/** @type {Sweeps} */
-export const NO_SWEEPS = { supported: true, all: [], selected: null };
 
 /** The cluster has no more records than this. */
 const MAX_RECORDS = 1000;
@@ -29,11 +26,13 @@ export class SweepRecords {
     try {
       const [all, record] = await Promise.all([this.#list(prefix), sweep ? one(sweep) : null]);
       const current = all.map((each) => (each.name === record?.name ? record : each));
-      return { supported: true, all: current.filter((each) => type === "" || each.work_type === type), selected: record };
+      const paused = await pausedTypes([...current, record]);
+      const marked = (/** @type {Sweep} */ each) => ({ ...each, paused: paused.has(each.work_type) });
+      return { supported: true, all: current.filter((each) => type === "" || each.work_type === type).map(marked), selected: record && marked(record) };
     } catch (problem) {
       const { cause, code } = /** @type {import("../net.js").Refusal} */ (problem);
       if (cause === 404 || code === "UPGRADE_PENDING") {
-        return { ...NO_SWEEPS, supported: false };
+        return { supported: false, all: [], selected: null };
       }
       throw problem;
     }
@@ -48,6 +47,12 @@ export class SweepRecords {
     }
     return this.#last.sweeps;
   }
+}
+
+/** A record does not say that its type is paused. @param {(Sweep | null)[]} sweeps @returns {Promise<Set<string>>} */
+async function pausedTypes(sweeps) {
+  const { types } = sweeps.some((sweep) => sweep?.pending) ? await ask("work/stats?by=type&consistency=stale") : { types: {} };
+  return new Set(Object.keys(types).filter((name) => isPaused(types[name])));
 }
 
 /** @param {string} name @returns {Promise<Sweep | null>} */

@@ -3,10 +3,11 @@
 import { element, find, list, part } from "../dom.js";
 import { ask } from "../net.js";
 import { clock } from "../panels.js";
+import { isInUse } from "../patch.js";
 import { firstLine, hashOf, queryOf } from "./model.js";
 import { keptOf } from "./sweep-model.js";
 
-/** @typedef {{id: string, href: string, chosen: boolean, type: string, config: string | null, status: string, changed: string, detail: string}} ItemRow */
+/** @typedef {{id: string, href: string, chosen: boolean, type: string, config: string | null, status: string, changed: string, detail: string, gone?: boolean}} ItemRow */
 
 const PAGE = 50;
 const COLUMNS = ["Id", "Type", "Status", "Changed", "Node or reason"];
@@ -22,6 +23,8 @@ export class ItemTable {
   #cursors = [];
   /** @type {string | null} */
   #next = null;
+  /** @type {{query: string, rows: ItemRow[]}} */
+  #shown = { query: "", rows: [] };
   #rows = list(find("items"), (/** @type {ItemRow} */ row) => row.id, itemRow);
   #columns = part(find("item-columns"), (/** @type {string[]} */ names) => names.map((name) => element("th", { scope: "col" }, name)));
 
@@ -56,7 +59,8 @@ export class ItemTable {
     find("older").toggleAttribute("disabled", page.next === null);
     find("newer").toggleAttribute("disabled", this.#cursors.length === 0);
     this.#columns(whole ? COLUMNS_WITH_DOCUMENTS : COLUMNS);
-    this.#rows(
+    this.#show(
+      filter + queryOf(paging),
       page.items.map((/** @type {any} */ item) => ({
         id: item.work_id,
         href: hashOf({ ...selection, id: item.work_id }),
@@ -68,6 +72,19 @@ export class ItemTable {
         detail: detailOf(item),
       })),
     );
+  }
+
+  /** A row with the focus or a selection keeps its place when newer items push it off the page. @param {string} query @param {ItemRow[]} rows */
+  #show(query, rows) {
+    const before = query === this.#shown.query ? this.#shown.rows : [];
+    const nodes = find("items").children;
+    before.forEach((row, i) => {
+      if (isInUse(/** @type {Element} */ (nodes[i])) && !rows.some(({ id }) => id === row.id)) {
+        rows.splice(i, 0, { ...row, gone: true });
+      }
+    });
+    this.#shown = { query, rows };
+    this.#rows(rows);
   }
 }
 
@@ -84,13 +101,13 @@ function detailOf({ status, error, result, progress, pending_message: reason, cl
 }
 
 /** @param {ItemRow} row */
-const itemRow = ({ id, href, chosen, type, config, status, changed, detail }) =>
+const itemRow = ({ id, href, chosen, type, config, status, changed, detail, gone }) =>
   element(
     "tr",
-    {},
+    gone ? { class: "gone", title: "This item has left the page, and is no longer updated." } : {},
     element("th", { scope: "row" }, element("a", { href, ...(chosen ? { "aria-current": "true" } : {}) }, id)),
-    config === null ? element("td", {}, type) : element("td", { title: config }, config),
-    element("td", status === "failed" ? { class: "bad" } : {}, status),
+    config === null ? element("td", {}, type) : element("td", { class: "verbatim", title: config }, config),
+    element("td", status === "failed" ? { class: "bad" } : {}, gone ? `was ${status}` : status),
     element("td", {}, element("time", { datetime: changed }, clock(changed))),
-    element("td", { class: "wide", title: detail }, detail),
+    element("td", { class: "wide verbatim", title: detail }, detail),
   );

@@ -1,13 +1,16 @@
 // The view of work. The address holds what is selected, so that a link or the back button leads to the same sweep or item.
 
 import { element, find, write } from "../dom.js";
-import { repeat, useToken } from "../net.js";
+import { needsToken, NO_ANSWER, repeat } from "../net.js";
+import { clock } from "../panels.js";
 import { ItemPanel } from "./item.js";
+import { Login } from "./login.js";
 import { hashOf, selectionOf, STATUSES } from "./model.js";
 import { OutsideWorkers } from "./outside.js";
 import { Overview } from "./overview.js";
+import { explain, isOff } from "./refusals.js";
 import { SweepList } from "./sweep-list.js";
-import { NO_SWEEPS, SweepRecords } from "./sweep-records.js";
+import { SweepRecords } from "./sweep-records.js";
 import { ItemTable } from "./table.js";
 
 const REFRESH_MS = 2_000;
@@ -16,17 +19,26 @@ const FILTERS = /** @type {const} */ (["prefix", "type", "status"]);
 export class WorkView {
   #form = /** @type {HTMLFormElement} */ (find("filter"));
   #records = new SweepRecords();
-  #panels = [new SweepList(), new Overview(), new OutsideWorkers(), new ItemTable(() => this.#refreshNow()), new ItemPanel(() => this.#refreshNow())];
-  #refreshNow = repeat(() => this.#refresh());
+  #login = new Login(() => this.#refreshNow());
+  #overview = new Overview();
+  #item = new ItemPanel(() => this.#refreshNow());
+  #panels = [new SweepList(), this.#overview, new OutsideWorkers(), new ItemTable(() => this.#refreshNow()), this.#item];
+  #readAt = "";
+  #serves;
+  #refreshNow;
 
-  constructor() {
+  /** @param {() => boolean} serves whether the cluster has a leader that takes requests */
+  constructor(serves) {
+    this.#serves = serves;
+    this.#refreshNow = repeat(() => this.#refresh());
     this.#field("status").append(...STATUSES.map((status) => element("option", {}, status)));
     this.#form.addEventListener("input", () => this.#takeFilter());
     this.#form.addEventListener("submit", (event) => event.preventDefault());
-    find("login-form").addEventListener("submit", (event) => {
-      event.preventDefault();
-      useToken(/** @type {HTMLInputElement} */ (find("token")).value.trim());
-      this.#refreshNow();
+    find("work-panels").addEventListener("click", ({ target }) => {
+      // A link to the item that is open already may not change the address.
+      if (target instanceof HTMLAnchorElement && selectionOf(target.hash)?.id === selectionOf(location.hash)?.id) {
+        this.#item.reveal();
+      }
     });
     addEventListener("hashchange", () => this.#takeAddress());
     find("views").hidden = false;
@@ -61,26 +73,43 @@ export class WorkView {
   async #refresh() {
     const selection = selectionOf(location.hash);
     if (selection !== null) {
-      await this.#show(selection);
+      const loggedIn = this.#login.begin();
+      const problem = await this.#show(selection).catch((/** @type {Error} */ failure) => failure);
+      await this.#report(problem);
+      if (problem?.message !== NO_ANSWER) {
+        loggedIn(problem && needsToken(problem) ? problem : null);
+      }
+      this.#item.settle();
     }
     return REFRESH_MS;
   }
 
-  /** @param {import("./model.js").Selection} selection */
+  /** @param {import("./model.js").Selection} selection @returns {Promise<Error | undefined>} what kept a panel from being refreshed */
   async #show(selection) {
-    const [read] = await Promise.allSettled([this.#records.read(selection)]);
-    const sweeps = read.status === "fulfilled" ? read.value : NO_SWEEPS;
+    const sweeps = await this.#records.read(selection);
     if (selection.sweep && !sweeps.supported) {
       // With older agents, a sweep is only a prefix.
       location.replace(hashOf({ ...selection, sweep: "", prefix: `${selection.sweep}-` }));
       return;
     }
-    // Without its record, a selected sweep would be shown as missing.
-    const panels = selection.sweep && read.status === "rejected" ? [] : this.#panels;
-    const results = await Promise.allSettled(panels.map((panel) => panel.refresh(selection, sweeps)));
-    /** @type {Error | undefined} */
-    const problem = [...results, read].find((result) => result.status === "rejected")?.reason;
-    write(find("work-problem"), problem?.message ?? "");
-    find("login").hidden = problem?.cause !== 401;
+    find("work-panels").hidden = false;
+    const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#serves())));
+    return results.find((result) => result.status === "rejected")?.reason;
+  }
+
+  /** What was read before stays, marked as old. @param {Error | undefined} problem */
+  async #report(problem) {
+    find("work-panels").classList.toggle("old", problem !== undefined);
+    if (problem === undefined) {
+      this.#readAt = new Date().toISOString();
+      write(find("work-problem"), this.#serves() ? "" : "No work starts or ends now. This is the last state that a voter knows.");
+    } else if (needsToken(problem)) {
+      find("work-panels").hidden = true;
+      write(find("work-problem"), "");
+    } else {
+      this.#overview.halt(isOff(problem) ? "Suspended." : "");
+      const age = this.#readAt ? ` The data below is from ${clock(this.#readAt)}.` : "";
+      write(find("work-problem"), (await explain(problem)) + age);
+    }
   }
 }

@@ -1,0 +1,65 @@
+// Whether the cluster serves, as one agent's status shows it. Pure.
+
+import { inOrder } from "./model.js";
+
+const MOST_FAULTS = 3;
+
+const LOSS = "An earlier state was lost. The resource's condition DataLoss says what to do.";
+
+/** @param {any} status */
+export const hasQueue = ({ swim_raft: modes }) => modes.raft.enabled && modes.consensus_mode !== "bully";
+
+/**
+ * @param {any} status
+ * @param {Pick<import("./model.js").Cluster, "members" | "leader" | "work">} cluster events may have told of a newer leader than the status has
+ * @returns {{service: import("./model.js").Service, alerts: string[]}}
+ */
+export function serviceOf(status, { members, leader, work }) {
+  const { ok, text } = verdict(status, leader.id, work !== null);
+  const loss = status.swim_raft.raft.lost_state && !status.loss_problem ? LOSS : "";
+  const faults = (status.faults ?? []).slice(0, MOST_FAULTS).map((/** @type {{message: string}} */ fault) => fault.message);
+  return {
+    service: { ok, text: `${text} ${voting(status, members)}` },
+    alerts: [loss, status.storage_problem, ...faults].filter(Boolean),
+  };
+}
+
+/**
+ * An agent that is cut off cannot know about the others, so a bad verdict names its source.
+ * @param {any} status @param {string | null} leader @param {boolean} readsWork whether the page could read the queue
+ */
+function verdict(status, leader, readsWork) {
+  const { available, data_lost: lost, lost_state: former, message = "Raft is not available." } = status.swim_raft.raft;
+  const refuses = (/** @type {string} */ why) => ({
+    ok: false,
+    text: `${leader === null ? "Not serving" : `${leader} leads, but keys, work and locks are not served`}, as ${status.node_id} sees it. ${why}`,
+  });
+  if (hasQueue(status) && !available) {
+    return refuses(lost ? `The state is lost. ${message}` : message);
+  }
+  if (hasQueue(status) && status.loss_problem) {
+    return refuses(status.loss_problem);
+  }
+  // Only voters know whether a backup has taken the place of the lost state.
+  if (hasQueue(status) && former && !status.replicated_state && !readsWork) {
+    return { ok: false, text: "Keys, work and locks are refused until a backup is restored or the loss is acknowledged." };
+  }
+  if (leader === null) {
+    return refuses("There is no leader.");
+  }
+  if (hasQueue(status) && status.replicated_state?.awaits_restore) {
+    return refuses("The state is new, and waits until a backup is restored.");
+  }
+  return { ok: true, text: hasQueue(status) && !status.storage_problem ? "Serving a leader, keys, work and locks." : "Serving a leader only." };
+}
+
+/** @param {any} status @param {readonly import("./model.js").Member[]} members */
+function voting(status, members) {
+  /** @type {string[]} */
+  const voters = hasQueue(status) ? (status.swim_raft.raft.voters ?? []).toSorted(inOrder) : [];
+  if (voters.length === 0) {
+    return hasQueue(status) ? "" : "There are no voters, because Bully elects the leader.";
+  }
+  const alive = members.filter(({ id, state }) => state === "ALIVE" && voters.includes(id)).length;
+  return `Voters: ${voters.join(", ")} (${alive} alive, ${Math.floor(voters.length / 2) + 1} needed).`;
+}

@@ -1,0 +1,35 @@
+// What somebody who was paged reads first: whether the cluster serves, who votes, and who is down.
+
+import { element } from "./dom.js";
+import { accusation, STATES } from "./model.js";
+import { clock } from "./panels.js";
+import { mark } from "./ring.js";
+
+/** @typedef {import("./model.js").Member} Member */
+
+const MOST_DOWN = 5;
+
+/** @param {Member} member */
+const isDown = ({ state, cause }) => state === "FAILED" || state === "SUSPECTED" || Boolean(cause);
+
+/** @param {import("./model.js").Cluster} cluster */
+export function headlines({ service = null, alerts = [], members, named }) {
+  const down = named ? members.filter(isDown).sort((a, b) => Number(b.voter ?? false) - Number(a.voter ?? false)) : [];
+  return { service, alerts, down: down.slice(0, MOST_DOWN), more: down.length - MOST_DOWN };
+}
+
+/** @param {ReturnType<typeof headlines>} headlines */
+export const banner = ({ service, alerts, down, more }) => [
+  ...(service ? [element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, service.text)] : []),
+  ...alerts.map((text) => element("p", { class: "alert", "data-key": "alert" }, text)),
+  ...down.map(downLine),
+  ...(more > 0 ? [element("p", {}, `and ${more} more`)] : []),
+];
+
+/** @param {Member} member */
+function downLine(member) {
+  const { id, state, since, voter, cause } = member;
+  const why = cause || accusation(member);
+  const text = `${voter ? ", a voter," : ""} ${STATES[state]}${since ? ` since ${clock(since)}` : ""}${why ? `: ${why}` : ""}`;
+  return element("p", { class: "down", "data-key": `member ${id}` }, mark(state), " ", element("b", {}, id), text);
+}

@@ -1,0 +1,25 @@
+// Why work cannot be read, in the terms of the resource that the user edits.
+
+import { ask, needsToken } from "../net.js";
+
+/** Only a voter that has run Raft knows what a suspended queue holds. */
+export async function offNote() {
+  const rule = "Work needs spec.stage 3 or 4, and spec.consensus.mode must not be bully.";
+  const last = await ask("raft/suspended").catch(() => null);
+  if (!last || last.empty) {
+    return `The queue is off, and any work in it is suspended. ${rule}`;
+  }
+  const held = last.nodes.reduce((/** @type {number} */ sum, /** @type {{held: number}} */ node) => sum + node.held, 0);
+  return `The queue is suspended, with ${last.pending} pending and ${held} in progress. ${rule}`;
+}
+
+/** @param {import("../net.js").Refusal} problem */
+export const isOff = (problem) => problem.code === "RAFT_DISABLED";
+
+/** @param {import("../net.js").Refusal} problem */
+export async function explain(problem) {
+  if (needsToken(problem)) {
+    return "Reads are protected. Enter the token under Work.";
+  }
+  return isOff(problem) ? offNote() : problem.message;
+}
