@@ -19,7 +19,6 @@ spec:
         memory: 256Mi
   consensus:
     voters: 5
-  # Raft's log of each member. Without it, what was acknowledged is lost with the pods.
   storage:
     size: 1Gi
   template:

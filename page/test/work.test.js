@@ -16,7 +16,6 @@ const ONE_VOTER = {
   RINGRIFT_MEMBERSHIP_MODE: "swim",
   RINGRIFT_CONSENSUS_MODE: "raft",
   RINGRIFT_RAFT_PROFILE: "throttled",
-  RINGRIFT_PROTECT_READS: "true",
   RAFT_VOTERS: "n-0",
 };
 const MANY = 40_000;

@@ -16,7 +16,7 @@ import pytest
 
 import ringrift
 
-from .agents import ROOT, Cluster, until
+from .agents import ROOT, TOKEN, Cluster, until
 from .programs import RINGRIFT, working
 
 
@@ -49,6 +49,15 @@ def test_a_failing_command_says_why_and_the_pods_log_gets_everything(client, wor
     )
     assert text(client, work_id).endswith("100%\nthe cause\n")
     assert not stored(client, work_id)["cut_off"]
+
+
+def test_a_job_that_prints_its_token_does_not_store_it(client, work_type):
+    script = "env | grep ^RINGRIFT_CLUSTER_AUTH_TOKEN=; exit 1"
+    work_id, worker = run_once(client, work_type, "sh", "-c", script, stdout=subprocess.DEVNULL)
+    worker.wait(60)
+
+    for kept in (client.work.get(work_id).error, text(client, work_id)):
+        assert f"TOKEN={'*' * len(TOKEN)}" in kept and TOKEN not in kept
 
 
 def test_a_crash_in_c_keeps_what_python_and_c_had_buffered(client, work_type):
