@@ -78,7 +78,7 @@ class ReconcileIT {
             assertThat(status.conditions())
                     .allSatisfy(condition ->
                             assertThat(condition.getObservedGeneration()).isEqualTo(1));
-            assertThat(cluster.condition("DataDurable").getMessage()).contains("is lost with the voters' pods");
+            assertThat(cluster.condition("DataDurable").getMessage()).contains("no volumes", "spec.storage");
             assertThat(cluster.condition("ReadsProtected").getStatus()).isEqualTo("True");
 
             assertThat(objects(cluster)).allSatisfy(object -> {
