@@ -349,7 +349,8 @@ func (e *examination) udp() {
 			}
 		}
 	}
-	do := fmt.Sprintf("Open UDP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port)
+	do := fmt.Sprintf("Open UDP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port) +
+		e.resource.HiddenDenyAdvice()
 	switch {
 	case len(pairs)+len(deaf) > 0:
 		var words []string
@@ -437,7 +438,8 @@ func (e *examination) tcp() {
 	subject := fmt.Sprintf("TCP %d", port)
 	if silent := e.unreached(); len(silent) > 0 {
 		e.findCause(stage, subject, "Traffic is blocked from "+strings.Join(silent, "; from "),
-			fmt.Sprintf("Open TCP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port))
+			fmt.Sprintf("Open TCP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port)+
+				e.resource.HiddenDenyAdvice())
 		return
 	}
 	var off, apart []string

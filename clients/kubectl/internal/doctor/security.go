@@ -36,7 +36,7 @@ func (e *examination) credential() {
 	}
 }
 
-// exposure warns if the operator's NetworkPolicy admits more than the namespace's own.
+// exposure warns if the spec restricts ports of members that get no NetworkPolicy.
 func (e *examination) exposure() {
 	if c := e.resource.Condition("PortsExposed"); c != nil && c.Status == "True" {
 		e.findings = append(e.findings, Finding{Subject: "ingress", Level: Warning, Words: c.Message})

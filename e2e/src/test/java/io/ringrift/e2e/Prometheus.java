@@ -156,7 +156,7 @@ final class Prometheus implements AutoCloseable {
                 "scrape_configs", List.of(operator, agents)));
     }
 
-    /** The NetworkPolicy refuses the API server's proxy. */
+    /** A NetworkPolicy may refuse the API server's proxy. */
     private String forward(Kubernetes kubernetes, ObjectMeta pod) {
         forwards.add(kubernetes.forward(pod.getNamespace(), pod.getName(), 8770));
         return "127.0.0.1:" + forwards.getLast().getLocalPort();

@@ -50,55 +50,54 @@ class NetworkPoliciesIT {
     }
 
     @Test
-    void theWorkloadsPortsFollowTheNamespacesPolicies() {
+    void onlyIsolatedPodsGetAPolicyAndItAdmitsNoStranger() {
         policy("deny", "podSelector: {}");
         try (var _ = RunningOperator.withChartRights(api, namespace)) {
-            start();
+            start("outside: {}");
+            awaitOurPolicies("demo", "gpu.pool", "gpu.pool-peers");
             awaitOpen(8080);
+            awaitOpen(cluster.port);
+            awaitOpen(8771, MEMBER);
             assertThat(policies().list().getItems())
                     .as("never open")
                     .allMatch(policy -> policy.getMetadata().getGeneration() == 1);
-            cluster.awaitMessage("PortsExposed", "NetworkPolicy deny", "spec.security.httpFrom");
+            List.of(MEMBER, WORKER).forEach(this::assertOurOwnPodsReach);
+            awaitNoWarning();
 
             policy("egress", "podSelector: {}, policyTypes: [Egress]");
             policy("database", "podSelector: {matchLabels: {app: database}}");
             policies().withName("deny").delete();
-            awaitOpen(8080, MEMBER, WORKER);
-            awaitNoWarning();
+            awaitOurPolicies();
 
             policy("pools", "podSelector: {matchExpressions: [{key: ringrift.io/pool, operator: Exists}]}");
-            awaitOpen(8080, MEMBER);
-            cluster.awaitMessage("PortsExposed", "NetworkPolicy pools", "(gpu.pool)");
+            awaitOurPolicies("gpu.pool");
             policy("leader", "podSelector: {matchLabels: {ringrift.io/role: leader}}");
+            awaitOurPolicies("demo", "gpu.pool", "gpu.pool-peers");
             awaitOpen(8080);
             cluster.edit("{security: {openWorkloadPorts: true}}");
             awaitOpen(8080, MEMBER, WORKER);
+            awaitOpen(cluster.port);
+
+            policies().withName("pools").delete();
+            awaitOurPolicies("demo", "gpu.pool-peers");
+            assertOurOwnPodsReach(MEMBER);
         }
     }
 
     @Test
-    void policiesOfAnEarlierReleaseStayOpenUntilTheWarningIsFollowed() {
+    void anUpgradeRemovesOpenPoliciesAndTheStepsOfTheChangelogAdmitWhatIsNeeded() {
+        // These policies admit what those of earlier releases did by default.
         try (var _ = RunningOperator.withChartRights(api, namespace)) {
-            start();
-        }
-        policies()
-                .resources()
-                .forEach(stored -> stored.edit(policy -> policy.edit()
-                        .editMetadata()
-                        .removeFromAnnotations("ringrift.io/workload-ports")
-                        .endMetadata()
-                        .build()));
-        cluster.resource().editStatus(stored -> {
-            stored.setStatus(null);
-            return stored;
-        });
-        policy("deny", "podSelector: {}");
-        try (var _ = RunningOperator.withChartRights(api, namespace)) {
-            cluster.awaitMessage("PortsExposed", "gpu.pool-peers", "openWorkloadPorts to false", "httpFrom");
+            start("security: {httpFrom: [{namespaceSelector: {}}]}");
             awaitOpen(8080, MEMBER, WORKER);
             awaitOpen(cluster.port, MEMBER, WORKER);
+        }
+        cluster.edit("{security: {httpFrom: null}}");
+        try (var _ = RunningOperator.withChartRights(api, namespace)) {
+            awaitOurPolicies();
 
-            cluster.edit("{security: {openWorkloadPorts: false, httpFrom: []}}");
+            cluster.edit("{security: {openWorkloadPorts: false}}");
+            awaitOurPolicies("demo", "gpu.pool", "gpu.pool-peers");
             awaitOpen(8080);
             awaitOpen(cluster.port);
             awaitNoWarning();
@@ -106,10 +105,11 @@ class NetworkPoliciesIT {
 
             cluster.edit("{security: {httpFrom: [{ipBlock: {cidr: wrong}}]}}");
             cluster.awaitMessage("ObjectsApplied", "wrong");
-            cluster.edit("{security: {httpFrom: [{namespaceSelector: {}}]}}");
+            cluster.edit("{security: {httpFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: other}}}]}}");
             awaitOpen(cluster.port, MEMBER, WORKER);
             cluster.edit("{security: {networkPolicy: false}}");
             cluster.awaitMessage("PortsExposed", "do not protect");
+            awaitOurPolicies();
         }
     }
 
@@ -121,14 +121,19 @@ class NetworkPoliciesIT {
         assertThat(admits(pod, cluster.port, namespace, OPERATOR)).isFalse();
     }
 
-    private void start() {
-        cluster.create("{stage: 0, replicas: 1, " + TEMPLATE + "}").run(1).awaitCondition("Ready", "True");
+    private void start(String spec) {
+        cluster.create("{stage: 0, replicas: 1, " + spec + ", " + TEMPLATE + "}").run(1).awaitCondition("Ready", "True");
         create("ringrift.io/v1alpha1", "RingRiftPool", "gpu", "cluster: demo, replicas: 0, " + TEMPLATE);
-        await().atMost(PATIENCE)
-                .until(() -> policies().withName("gpu.pool-peers").get() != null);
     }
 
-    /** Waits until a pod of another namespace reaches that port at exactly these pods. */
+    private void awaitOurPolicies(String... names) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(policies().withLabel(Labels.MANAGED_BY).list().getItems())
+                        .extracting(policy -> policy.getMetadata().getName())
+                        .containsExactlyInAnyOrder(names));
+    }
+
+    /** Waits until the policies let a pod of another namespace reach that port at exactly these pods. */
     private void awaitOpen(int port, Map<?, ?>... pods) {
         await().atMost(PATIENCE)
                 .until(

@@ -492,7 +492,7 @@ class ReconcileIT {
                 .flatMap(kind -> kind.withLabel("ringrift.io/cluster", cluster.name).list().getItems().stream())
                 .map(HasMetadata.class::cast)
                 .toList();
-        assertThat(list).hasSizeGreaterThanOrEqualTo(8);
+        assertThat(list).hasSizeGreaterThanOrEqualTo(7);
         return list;
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param gossipEncryption seals SWIM's packets
  * @param tls HTTP and Raft between pods by TLS from the cluster's own CA
- * @param networkPolicy closes SWIM and Raft to all but members, HTTP to what is outside of this Kubernetes
+ * @param networkPolicy false: the operator writes no NetworkPolicy, even where the pods need one
  * @param protectReads null means true. A default in the schema would change the digest of every stored spec
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -36,7 +36,8 @@ public record SecuritySpec(
                 message = "tls cannot be changed: agents with and without TLS cannot communicate")
         Boolean tls,
 
-        @JsonPropertyDescription("Creates a NetworkPolicy that admits SWIM and Raft only from the cluster's own pods."
+        @JsonPropertyDescription("Lets the operator write a NetworkPolicy for the agents' ports. It does so only if another"
+                + " NetworkPolicy isolates the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption is false."
                 + " With workloadRef, only pools get one.")
         @Default("true")
         Boolean networkPolicy,
@@ -49,13 +50,15 @@ public record SecuritySpec(
 
         @JsonPropertyDescription(
                 "Whether the NetworkPolicy opens the workload's ports to everybody. If unset, it does unless another"
-                        + " NetworkPolicy isolates the pods; a policy from before 0.5.0 stays open.")
+                        + " NetworkPolicy isolates the pods. Set it to false if a policy of your network plugin or administrator"
+                        + " isolates them: the operator then admits only the agents' traffic.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         Boolean openWorkloadPorts,
 
         @JsonPropertyDescription(
                 "Who may reach the agents' HTTP port, written like a NetworkPolicy's from. Members, pools, backup"
-                        + " Jobs and the operator always may, so [] admits only them. If unset, all pods may.")
+                        + " Jobs and the operator always may, so [] admits only them. If unset, that holds for"
+ + " isolated pods too; other pods are not restricted.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Size(max = 32) List<NetworkPolicyPeer> httpFrom) {
     public SecuritySpec {

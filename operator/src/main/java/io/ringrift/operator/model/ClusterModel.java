@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param existing the workload that was made for it before, as it is stored; empty: there is none yet
  * @param state what is remembered of the replicated state; null: nothing
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
- * @param policies the stored NetworkPolicies of the cluster and its pools, and those of others in the namespace
+ * @param policies the NetworkPolicies in the namespace that the operator did not write
  * @param stopped no member is to have a pod
  * @param local the agents are processes with directories of their own, and no pods
  */

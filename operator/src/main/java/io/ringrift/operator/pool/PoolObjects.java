@@ -1,5 +1,6 @@
 package io.ringrift.operator.pool;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -141,31 +142,21 @@ public final class PoolObjects {
 
     /**
      * One policy protects the pool's pods as the cluster's protects the members. The other opens the members' ports
-     * to the pool; policies add up, so the cluster's own stays as it is.
+     * to the pool; policies add up, so the cluster's own stays as it is. Each exists only if its pods need one.
      */
     public List<NetworkPolicy> networkPolicies(List<NetworkPolicy> stored) {
-        if (!model.spec().security().networkPolicy()) {
-            return List.of();
-        }
         List<Map<String, String>> peers = List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()));
         ObjectMeta common = model.metadata(model.name());
         List<String> names = policyNames(name());
         Map<String, String> labels =
                 metadata(name(), withOwnInstance(podMetadata())).getLabels();
-        PodIsolation isolation = PodIsolation.of(model.withPolicies(stored), names.get(0), List.of(labels));
-        NetworkPolicy own = DesiredNetworkPolicy.of(
-                model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers, isolation);
-        // The members of a workload that others own have no policy, and must not get one.
-        return members.spec().workloadRef() != null
-                ? List.of(own)
-                : List.of(
-                        own,
+        PodIsolation isolation = PodIsolation.of(model.withPolicies(stored), List.of(labels));
+        return Stream.of(
                         DesiredNetworkPolicy.of(
-                                members,
-                                metadata(names.get(1), common),
-                                members.selector(),
-                                peers,
-                                PodIsolation.ofMembers(members.withPolicies(stored))));
+                                model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers, isolation),
+                        DesiredNetworkPolicy.ofMembers(members.withPolicies(stored), metadata(names.get(1), common), peers))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     public GenericKubernetesResource podMonitor() {

@@ -70,18 +70,13 @@ public record DesiredObjects(
                                 .withName(model.outsideService())
                                 .endMetadata()
                                 .build()));
-        // A policy over pods of somebody else would open what their owner has closed.
-        boolean ours = model.spec().workloadRef() == null;
-        if (ours && model.spec().security().networkPolicy()) {
-            wanted.add(DesiredNetworkPolicy.of(model));
-        } else {
-            unwanted.add(new NetworkPolicyBuilder()
+        DesiredNetworkPolicy.of(model).ifPresentOrElse(wanted::add, () -> unwanted.add(new NetworkPolicyBuilder()
                     .withNewMetadata()
                     .withNamespace(model.namespace())
                     .withName(model.name())
                     .endMetadata()
-                    .build());
-        }
+                    .build()));
+        boolean ours = model.spec().workloadRef() == null;
         budget(model, electorate, hold, wanted, unwanted);
         // An outdated one is on its way out, and would make pods of the new template with the old claims.
         if (ours && StorageOrigin.outdatedWorkload(model).isEmpty()) {

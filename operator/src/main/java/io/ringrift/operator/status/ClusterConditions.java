@@ -1,5 +1,6 @@
 package io.ringrift.operator.status;
 
+import io.ringrift.operator.observation.AgentReply;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusStatus;
@@ -132,12 +133,14 @@ final class ClusterConditions {
                             + " failed, according to the other members."));
         }
         if (!seen.silent().isEmpty()) {
+            boolean timedOut = seen.replies().get(seen.silent().getFirst()) instanceof AgentReply.Silent silent && silent.timedOut();
             troubles.add(new Reason(
                     "AgentsSilent",
                     "No answer from the agents of " + UnreachableMembers.names(seen.silent())
                             + " though their pods are ready: "
                             + reasonOfSilence(seen.silent().getFirst()) + "."
                             + MeshCondition.adviceForOperator(seen, httpPort())
+                                    .or(() -> Isolation.hiddenDenyAdvice(facts.cluster().getSpec()).filter(any -> timedOut))
                                     .map(advice -> " " + advice)
                                     .orElse("")));
         }
@@ -506,7 +509,7 @@ final class ClusterConditions {
     }
 
     private String reasonOfSilence(String member) {
-        return seen.replies().get(member) instanceof io.ringrift.operator.observation.AgentReply.Silent silent
+        return seen.replies().get(member) instanceof AgentReply.Silent silent
                 ? silent.reason()
                 : "";
     }

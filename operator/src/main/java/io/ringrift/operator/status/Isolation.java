@@ -1,5 +1,7 @@
 package io.ringrift.operator.status;
 
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.api.SecuritySpec;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
@@ -20,6 +22,15 @@ final class Isolation {
                 ? Optional.of("No agent can reach another. If this persists, check that DNS works, and that no"
                         + " NetworkPolicy blocks DNS or traffic between these pods on TCP " + ports.http()
                         + " and " + ports.raft() + " and UDP " + ports.swim() + ".")
+                : Optional.empty();
+    }
+
+    /** The way out of a deny that the operator cannot see, as a sentence; empty if the field would not help. */
+    static Optional<String> hiddenDenyAdvice(RingRiftClusterSpec spec) {
+        SecuritySpec security = spec.security();
+        return spec.workloadRef() == null && security.networkPolicy() && !Boolean.FALSE.equals(security.openWorkloadPorts())
+                ? Optional.of("If a policy of Cilium, Calico or an administrator denies ingress, set"
+                        + " spec.security.openWorkloadPorts to false, and the operator admits the agents' traffic.")
                 : Optional.empty();
     }
 

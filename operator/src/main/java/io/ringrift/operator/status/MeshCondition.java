@@ -20,7 +20,7 @@ final class MeshCondition {
                     TYPE,
                     false,
                     "AmbientMode",
-                    "Istio's ambient mode carries the agents' TCP traffic, so the NetworkPolicy does not keep other pods"
+                    "Istio's ambient mode carries the agents' TCP traffic, so a NetworkPolicy does not keep other pods"
                             + " of the mesh from Raft's port; only spec.security.tls does. " + LEAVE_AMBIENT);
             return;
         }

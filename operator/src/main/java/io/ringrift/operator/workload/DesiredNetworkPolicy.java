@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Who reaches the agents' ports: gossip and Raft are for members, and HTTP is for all pods unless
- * {@code security.httpFrom} names fewer.
+ * Who reaches the agents' ports: gossip and Raft are for members, and HTTP is for our own pods and those that
+ * {@link PodIsolation} admits.
  *
  * <p>A policy that selects a pod closes all its ports, the workload's too, and those are none of our business. So
  * everything around our three ports is opened again, as ranges, to everybody, if {@link PodIsolation} allows it.
@@ -46,32 +46,44 @@ public final class DesiredNetworkPolicy {
 
     private DesiredNetworkPolicy() {}
 
-    public static NetworkPolicy of(ClusterModel model) {
-        return of(
-                model,
-                model.metadata(model.name()),
-                model.selector(),
-                List.of(model.selector()),
-                PodIsolation.ofMembers(model));
+    /** The members' policy; empty if they need none. */
+    public static Optional<NetworkPolicy> of(ClusterModel model) {
+        return ofMembers(model, model.metadata(model.name()), List.of(model.selector()));
     }
 
-    /** The policy for the pods with these labels. Pods with the labels of one of the peers reach gossip and Raft. */
-    public static NetworkPolicy of(
+    /** A policy that lets these peers reach the members' gossip and Raft; empty if the members need none. */
+    public static Optional<NetworkPolicy> ofMembers(
+            ClusterModel model, ObjectMeta metadata, List<Map<String, String>> peers) {
+        // A policy over pods of somebody else would open what their owner has closed.
+        return model.spec().workloadRef() != null
+                ? Optional.empty()
+                : of(model, metadata, model.selector(), peers, PodIsolation.ofMembers(model));
+    }
+
+    /**
+     * The policy for the pods with these labels; empty if they need none. Pods with the labels of one of the peers reach
+     * gossip and Raft.
+     */
+    public static Optional<NetworkPolicy> of(
             ClusterModel model,
             ObjectMeta metadata,
             Map<String, String> pods,
             List<Map<String, String>> peers,
             PodIsolation isolation) {
+        if (!isolation.needsPolicy()) {
+            return Optional.empty();
+        }
         boolean open = isolation.opensWorkloadPorts();
         var rules = new ArrayList<NetworkPolicyIngressRule>();
         declared(model).filter(any -> open).ifPresent(rules::add);
-        outside(model).ifPresent(rules::add);
+        // Only members serve the outside port.
+        outside(model).filter(any -> pods.equals(model.selector())).ifPresent(rules::add);
         if (open) {
             rules.add(workload(model.spec().ports()));
         }
-        rules.add(http(model));
+        rules.add(http(model, isolation));
         rules.add(members(model, peers));
-        return new NetworkPolicyBuilder()
+        return Optional.of(new NetworkPolicyBuilder()
                 .withMetadata(metadata.edit()
                         .addToAnnotations(isolation.annotations())
                         .build())
@@ -82,7 +94,7 @@ public final class DesiredNetworkPolicy {
                 .withPolicyTypes("Ingress")
                 .withIngress(rules)
                 .endSpec()
-                .build();
+                .build());
     }
 
     private static NetworkPolicyIngressRule workload(PortsSpec ports) {
@@ -123,10 +135,10 @@ public final class DesiredNetworkPolicy {
         return List.of(port("TCP", ports.http()), port("UDP", ports.swim()), port("TCP", ports.raft()));
     }
 
-    private static NetworkPolicyIngressRule http(ClusterModel model) {
+    private static NetworkPolicyIngressRule http(ClusterModel model, PodIsolation isolation) {
         return new NetworkPolicyIngressRuleBuilder()
                 .withPorts(port("TCP", model.spec().ports().http()))
-                .withFrom(httpClients(model))
+                .withFrom(httpClients(model, isolation))
                 .addAllToFrom(AMBIENT_PROBES.stream()
                         .map(address -> new NetworkPolicyPeerBuilder()
                                 .withIpBlock(new IPBlock(address, List.of()))
@@ -135,9 +147,9 @@ public final class DesiredNetworkPolicy {
                 .build();
     }
 
-    private static List<NetworkPolicyPeer> httpClients(ClusterModel model) {
-        List<NetworkPolicyPeer> named = model.spec().security().httpFrom();
-        if (named == null) {
+    private static List<NetworkPolicyPeer> httpClients(ClusterModel model, PodIsolation isolation) {
+        Optional<List<NetworkPolicyPeer>> named = isolation.httpClients();
+        if (named.isEmpty()) {
             return List.of(new NetworkPolicyPeerBuilder()
                     .withNewNamespaceSelector()
                     .endNamespaceSelector()
@@ -155,7 +167,7 @@ public final class DesiredNetworkPolicy {
                 pods(Map.of(Labels.POOL_OF, model.name())),
                 pods(Map.of(Labels.BACKUPS_OF, model.name())),
                 operator);
-        return Stream.concat(named.stream(), ours).toList();
+        return Stream.concat(named.get().stream(), ours).toList();
     }
 
     private static NetworkPolicyPeer pods(Map<String, String> labels) {

@@ -35,7 +35,7 @@ class SpecFieldsTest {
 
     /** Has every optional part, so that a row needs to set only one field. */
     private static final String SPEC = """
-            {stage: 0, replicas: 5, storage: {size: 1Gi}, outside: {}, backup: {schedule: '0 3 * * *', claimName: b}}""";
+            {stage: 0, replicas: 5, storage: {size: 1Gi}, outside: {}, security: {httpFrom: []}, backup: {schedule: '0 3 * * *', claimName: b}}""";
 
     @Test
     void everyFieldHasARow() throws IOException {

@@ -66,6 +66,7 @@ class DesiredNetworkPolicyTest {
     void portsThatAreDeclaredStandByThemselvesForNetworksWithoutRanges() {
         var model = model("""
                 stage: 0
+                security: {tls: false}
                 template:
                   spec:
                     initContainers: [{name: proxy, restartPolicy: Always, ports: [{containerPort: 15021}]}]
@@ -74,7 +75,7 @@ class DesiredNetworkPolicyTest {
                       - {name: more, ports: [{containerPort: 8080}]}
                 """);
         List<NetworkPolicyIngressRule> rules =
-                DesiredNetworkPolicy.of(model).getSpec().getIngress();
+                DesiredNetworkPolicy.of(model).orElseThrow().getSpec().getIngress();
 
         assertThat(rules).hasSize(4);
         assertThat(rules.getFirst().getFrom()).isEmpty();
@@ -84,8 +85,8 @@ class DesiredNetworkPolicyTest {
     }
 
     private static List<NetworkPolicyIngressRule> rules(int http, int swim, int raft) {
-        var model = model("{stage: 0, ports: {http: " + http + ", swim: " + swim + ", raft: " + raft + "}}");
-        return DesiredNetworkPolicy.of(model).getSpec().getIngress();
+        var model = model("{stage: 0, security: {tls: false}, ports: {http: " + http + ", swim: " + swim + ", raft: " + raft + "}}");
+        return DesiredNetworkPolicy.of(model).orElseThrow().getSpec().getIngress();
     }
 
     private static List<String> ports(NetworkPolicyIngressRule rule) {

@@ -107,10 +107,8 @@ final class PoolActor {
             return;
         }
         try {
-            if (wanted.isEmpty()) {
-                deletePolicies();
-            }
             wanted.forEach(this::apply);
+            deletePoliciesExcept(wanted);
             applied = wanted;
             appliedAt = clock.instant();
             applying.reset();
@@ -143,7 +141,14 @@ final class PoolActor {
 
     void deletePolicies() {
         applied = List.of();
+        deletePoliciesExcept(List.of());
+    }
+
+    private void deletePoliciesExcept(List<NetworkPolicy> kept) {
         for (String name : PoolObjects.policyNames(pool.getName())) {
+            if (kept.stream().anyMatch(policy -> policy.getMetadata().getName().equals(name))) {
+                continue;
+            }
             Optional.ofNullable(client.resources(NetworkPolicy.class)
                             .inNamespace(namespace)
                             .withName(name)

@@ -11,10 +11,9 @@ import io.ringrift.operator.workload.PodIsolation;
 import java.net.HttpURLConnection;
 import java.util.List;
 
-/** Finds the NetworkPolicies that concern a cluster. Thread-safe. */
+/** Finds the NetworkPolicies that others wrote in a cluster's namespace. Thread-safe. */
 public final class StoredPolicies {
-    private static final String BY_CLUSTER = "cluster";
-    private static final String NO_CLUSTER = "";
+    private static final String FOREIGN_BY_NAMESPACE = "foreign";
 
     private final InformerEventSource<NetworkPolicy, RingRiftCluster> source;
 
@@ -25,23 +24,18 @@ public final class StoredPolicies {
 
     /** Without the index, each cluster would unpack the policies of all others. Call it before the informer starts. */
     public static void index(InformerEventSource<NetworkPolicy, RingRiftCluster> source) {
-        source.addIndexer(BY_CLUSTER, policy -> List.of(key(policy)));
+        source.addIndexer(FOREIGN_BY_NAMESPACE, policy -> isForeign(policy) ? List.of(policy.getMetadata().getNamespace()) : List.of());
     }
 
-    /** Those of the cluster and its pools, and those in its namespace that the operator did not write. */
+    /** Those in the cluster's namespace that the operator did not write. */
     public List<NetworkPolicy> around(RingRiftCluster cluster, KubernetesClient client) {
         if (!cluster.getSpec().security().networkPolicy()) {
             return List.of();
         }
         String namespace = cluster.getMetadata().getNamespace();
-        List<String> keys = List.of(key(namespace, cluster.getMetadata().getName()), key(namespace, NO_CLUSTER));
         return Informers.hasSynced(source, namespace)
-                ? keys.stream()
-                        .flatMap(key -> source.byIndex(BY_CLUSTER, key).stream())
-                        .toList()
-                : list(client, namespace).stream()
-                        .filter(policy -> keys.contains(key(policy)))
-                        .toList();
+                ? source.byIndex(FOREIGN_BY_NAMESPACE, namespace)
+                : list(client, namespace).stream().filter(StoredPolicies::isForeign).toList();
     }
 
     private static List<NetworkPolicy> list(KubernetesClient client, String namespace) {
@@ -54,18 +48,12 @@ public final class StoredPolicies {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;
             }
-            // The write of our own policy reports the missing permission, and nothing else has to wait for it.
+            // The failed watch reports the missing permission, and nothing else has to wait for it.
             return List.of();
         }
     }
 
-    private static String key(NetworkPolicy policy) {
-        return key(
-                policy.getMetadata().getNamespace(),
-                PodIsolation.clusterOf(policy).orElse(NO_CLUSTER));
-    }
-
-    private static String key(String namespace, String cluster) {
-        return namespace + "/" + cluster;
+    private static boolean isForeign(NetworkPolicy policy) {
+        return PodIsolation.clusterOf(policy).isEmpty();
     }
 }
