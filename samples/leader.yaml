@@ -19,6 +19,7 @@ spec:
       containers:
         - name: app
           image: ringrift/worker:0.11.0  # any image with Python and the package ringrift
+          imagePullPolicy: Never  # remove this with an image from your registry
           command:
             - python
             - -c

@@ -23,6 +23,7 @@ spec:
       containers:
         - name: worker
           image: ringrift/worker:0.11.0
+          imagePullPolicy: Never  # remove this with an image from your registry
           command:
             - python
             - -c

@@ -9,7 +9,7 @@ fullnameOverride: ""
 replicas: 2
 
 image:
-  registry: ""                      # registry.example.com; empty: the container runtime's default
+  registry: ""                      # registry.example.com; empty: ringrift/* is never pulled, and must be on the nodes
   repository: ringrift/operator
   tag: ""                           # empty: the chart's appVersion
   digest: ""                        # sha256:...; overrides the tag

@@ -27,6 +27,7 @@ spec:
       containers:
         - name: scheduler
           image: ringrift/worker:0.11.0  # any image with Python; the service uses only the standard library
+          imagePullPolicy: Never  # remove this with an image from your registry
           command: [python, /app/scheduler.py]
           env:
             - {name: ELECTION, value: own}

@@ -20,6 +20,7 @@ spec:
       containers:
         - name: app
           image: ringrift/shop:0.11.0
+          imagePullPolicy: Never  # remove this with an image from your registry
           ports:
             - name: web
               containerPort: 8080

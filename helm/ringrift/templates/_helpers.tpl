@@ -91,6 +91,21 @@ annotations:
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ default (index . 0).Chart.AppVersion $image.tag }}{{ end -}}
 {{- end -}}
 
+{{/* Not empty for one of our images without a registry. Docker Hub would be asked for a name that is not ours: .Values.image */}}
+{{- define "ringrift.unpublished" -}}
+{{- if and (not .registry) (hasPrefix "ringrift/" .repository) }}true{{ end -}}
+{{- end -}}
+
+{{/* The pull policy of the operator's image. */}}
+{{- define "ringrift.pullPolicy" -}}
+{{- if include "ringrift.unpublished" .Values.image }}Never{{ else }}{{ .Values.image.pullPolicy }}{{ end -}}
+{{- end -}}
+
+{{/* What to do if the nodes lack the images. */}}
+{{- define "ringrift.registryAdvice" -}}
+Images without a registry are never pulled. Unless every node has them, set image.registry and agent.image.registry: make push prints the command.
+{{- end -}}
+
 {{/* What Prometheus selects a kind of its objects by: (list $ .Values.metrics.serviceMonitor). */}}
 {{- define "ringrift.selectedBy" -}}
 {{- include "ringrift.joined" (list (index . 0).Values.metrics.labels (default (dict) (index . 1)).labels) -}}

@@ -26,7 +26,9 @@ spec:
       annotations:
         {{- /* A mesh's proxy would speak its own TLS to the agents' port, where no proxy answers. */}}
         {{- $mesh := dict "traffic.sidecar.istio.io/excludeOutboundPorts" "8770" "config.linkerd.io/skip-outbound-ports" "8770" }}
-        {{- include "ringrift.joined" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") $mesh $noTracer.annotations .Values.annotations .Values.podAnnotations) | nindent 8 }}
+        {{- /* Helm prints no notes if --wait fails, and kubectl describe shows this beside ErrImageNeverPull. */}}
+        {{- $advice := ternary (dict "ringrift.io/image" (include "ringrift.registryAdvice" .)) (dict) (eq (include "ringrift.unpublished" .Values.image) "true") }}
+        {{- include "ringrift.joined" (list $advice (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") $mesh $noTracer.annotations .Values.annotations .Values.podAnnotations) | nindent 8 }}
     spec:
       serviceAccountName: {{ include "ringrift.serviceAccountName" . }}
       automountServiceAccountToken: true
@@ -44,7 +46,7 @@ spec:
       containers:
         - name: operator
           image: {{ include "ringrift.image" (list . .Values.image) }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "ringrift.pullPolicy" . }}
           securityContext:
             {{- include "ringrift.containerSecurityContext" . | nindent 12 }}
           env:

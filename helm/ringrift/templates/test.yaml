@@ -18,7 +18,7 @@ spec:
   containers:
     - name: test
       image: {{ include "ringrift.image" (list . .Values.image) }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      imagePullPolicy: {{ include "ringrift.pullPolicy" . }}
       securityContext:
         {{- include "ringrift.containerSecurityContext" . | nindent 8 }}
       command: [/opt/ringrift/jre/bin/java, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, /opt/ringrift/ringrift-operator.jar, io.ringrift.operator.SelfTest]

@@ -92,6 +92,9 @@ func findOperator(ctx context.Context, server *kube.Server) *doctor.Operator {
 			continue
 		}
 		found.Pods = append(found.Pods, pod.Namespace+"/"+pod.Name)
+		found.LacksImage = found.LacksImage || slices.ContainsFunc(pod.Status.ContainerStatuses, func(container corev1.ContainerStatus) bool {
+			return container.State.Waiting != nil && container.State.Waiting.Reason == "ErrImageNeverPull"
+		})
 		if !found.Works && server.IsActive(ctx, &pod) {
 			found.Works, found.AgentImage = true, kube.DefaultAgentImage(&pod)
 		}

@@ -9,6 +9,8 @@ type Operator struct {
 	AgentImage string
 	// Pods are those that were checked, as NAMESPACE/NAME.
 	Pods []string
+	// LacksImage is true if one of them may not pull its image, and its node does not have it.
+	LacksImage bool
 	// Hidden says why not all namespaces were searched.
 	Hidden string
 }
@@ -19,6 +21,9 @@ func (e *examination) operator() {
 	case found == nil:
 	case found.Works:
 		e.find(0, Good, "operator", "An operator is active for this namespace", "")
+	case found.LacksImage:
+		e.find(0, Trouble, "operator", "The operator's image is not on its node, and is never pulled"+effect,
+			"Set the chart's image.registry and agent.image.registry: make push prints the command. Or load the images into every node.")
 	case len(found.Pods) > 0:
 		e.find(0, Trouble, "operator", "No operator is active"+effect, "Check the Events and logs of "+text.Names(found.Pods)+".")
 	case found.Hidden != "":

@@ -207,7 +207,7 @@ class ChartTest {
     void takesImagesFromValues() {
         var byDefault = Rendered.of("");
         assertThat(byDefault.operator().path("image").asText()).isEqualTo("ringrift/operator:" + Tools.version());
-        assertThat(byDefault.operator().path("imagePullPolicy").asText()).isEqualTo("IfNotPresent");
+        assertThat(byDefault.operator().path("imagePullPolicy").asText()).isEqualTo("Never");
         assertThat(byDefault.env("RINGRIFT_AGENT_IMAGE")).isEqualTo("ringrift/agent:" + Tools.version());
 
         String digest = "sha256:" + "0123456789abcdef".repeat(4);
@@ -220,6 +220,23 @@ class ChartTest {
         assertThat(ours.operator().path("imagePullPolicy").asText()).isEqualTo("Always");
         assertThat(ours.operatorPod().at("/imagePullSecrets/0/name").asText()).isEqualTo("pull");
         assertThat(ours.env("RINGRIFT_AGENT_IMAGE")).isEqualTo("registry.example.com/ringrift/agent@" + digest);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {pullPolicy: IfNotPresent}                  | Never
+            {pullPolicy: Always, tag: other}            | Never
+            {registry: docker.io}                       | IfNotPresent
+            {repository: someone/ringrift-operator}     | IfNotPresent
+            {repository: example.com/ringrift/operator} | IfNotPresent
+            """)
+    void asksDockerHubForNoNameThatNobodyChose(String image, String policy) {
+        var rendered = Rendered.of("image: " + image);
+
+        assertThat(rendered.operator().path("imagePullPolicy").asText()).isEqualTo(policy);
+        assertThat(rendered.one("Pod").at("/spec/containers/0/imagePullPolicy").asText()).isEqualTo(policy);
+        assertThat(rendered.one("Deployment").at("/spec/template/metadata/annotations").toString().contains("set image.registry"))
+                .isEqualTo(policy.equals("Never"));
     }
 
     @Test

@@ -35,7 +35,7 @@ public record AgentSpec(
         LogLevel logLevel,
 
         @JsonPropertyDescription("Pull policy of the agent's image: Always, IfNotPresent or Never. Default: the chart's"
-                + " agent.imagePullPolicy, or else IfNotPresent.")
+                + " agent.imagePullPolicy, or else IfNotPresent; but Never for an image ringrift/NAME without a registry.")
         ImagePullPolicy imagePullPolicy,
 
         @JsonPropertyDescription(

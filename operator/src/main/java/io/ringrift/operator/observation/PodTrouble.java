@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import io.ringrift.operator.model.UnpublishedImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -78,8 +79,9 @@ final class PodTrouble {
                     .filter(agent -> agent.getName().equals(container.getName()))
                     .map(Container::getImage)
                     .orElse(container.getImage());
+            boolean unpublished = waiting.getReason().equals("ErrImageNeverPull") && PodAgent.CONTAINER.equals(container.getName()) && UnpublishedImage.is(image);
             return Optional.of("image " + image + " of container " + container.getName() + " cannot be pulled"
-                    + because(cause(waiting.getMessage())));
+                    + because(unpublished ? UnpublishedImage.ADVICE : cause(waiting.getMessage())));
         }
         if (Boolean.TRUE.equals(container.getReady())) {
             return Optional.empty();

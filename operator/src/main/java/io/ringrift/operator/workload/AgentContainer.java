@@ -1,5 +1,6 @@
 package io.ringrift.operator.workload;
 
+import io.ringrift.operator.model.UnpublishedImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -56,7 +57,7 @@ public final class AgentContainer {
         return new ContainerBuilder()
                 .withName(NAME)
                 .withImage(model.agentImage())
-                .withImagePullPolicy(pullPolicy(model).token())
+                .withImagePullPolicy(pullPolicy(model))
                 .withPorts(AgentPorts.of(model.spec().ports()))
                 .withEnv(environment(model))
                 .withVolumeMounts(AgentVolumes.mounts(model))
@@ -69,9 +70,16 @@ public final class AgentContainer {
                 .build();
     }
 
-    private static ImagePullPolicy pullPolicy(ClusterModel model) {
+    private static String pullPolicy(ClusterModel model) {
         ImagePullPolicy wanted = model.spec().agent().imagePullPolicy();
-        return wanted == null ? model.platform().imagePullPolicy() : wanted;
+        if (wanted != null) {
+            return wanted.token();
+        }
+        if (!UnpublishedImage.is(model.agentImage())) {
+            return model.platform().imagePullPolicy().token();
+        }
+        // An upgrade of the operator must not change a template, so it keeps its policy until its image changes.
+        return unchangedAgent(model).map(Container::getImagePullPolicy).orElse(ImagePullPolicy.NEVER.token());
     }
 
     private static List<EnvVar> environment(ClusterModel model) {

@@ -110,7 +110,7 @@ class PlatformTest {
     @Test
     void everyPodPullsAsTheOperatorWasToldAndAsItsTemplateSays() {
         ClusterModel model = model(
-                        "{stage: 0, template: {spec: {" + WORK + ", imagePullSecrets: [{name: own}, {name: pull}]}}}")
+                        "{stage: 0, agent: {image: example.com/agent}, template: {spec: {" + WORK + ", imagePullSecrets: [{name: own}, {name: pull}]}}}")
                 .on(PRIVATE_REGISTRY);
 
         assertThat(spec(model).getImagePullSecrets())
