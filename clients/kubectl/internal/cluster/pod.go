@@ -26,6 +26,8 @@ type Pod struct {
 	AgentReady bool `json:"-"`
 	// AgentIsRoot is true if the agent's container has the user 0.
 	AgentIsRoot bool `json:"-"`
+	// HasClaims is true if the pod may have a disk that is attached to its node.
+	HasClaims bool `json:"-"`
 	// Trouble says in a clause why it is not ready, where Kubernetes knows.
 	Trouble string `json:"trouble,omitempty"`
 	// MemoryLimit of the agent's container in bytes; 0 where there is none.
@@ -40,6 +42,7 @@ type Pod struct {
 func DescribePod(pod *corev1.Pod) Pod {
 	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: cmp.Or(pod.Labels[Label], pod.Labels[PoolOfLabel]), Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
 	described.Labels = pod.Labels
+	described.HasClaims = slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool { return volume.PersistentVolumeClaim != nil })
 	described.InPool = pod.Labels[PoolOfLabel] != ""
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if container.Name == AgentContainer {

@@ -23,12 +23,19 @@ func (e *examination) lostNodes() {
 			continue
 		}
 		var members []string
+		hasClaims := false
 		for _, pod := range e.Snapshot.Pods {
 			if pod.Node == name {
 				members = append(members, pod.Name)
+				hasClaims = hasClaims || pod.HasClaims
 			}
 		}
 		state, do := strings.Join(e.Nodes[name].Trouble, ", "), "Bring the node back. If it is gone for good, let its pods move: kubectl delete node "+name
+		if hasClaims {
+			// Without the taint, the disks stay attached for six minutes.
+			do = "Bring the node back. If its machine is off, let its pods and disks move: kubectl taint node " + name +
+				" node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\nIf it is gone for good, then: kubectl delete node " + name
+		}
 		if state == "" {
 			state, do = "no such node", "Kubernetes replaces its pods in about a minute."
 		}

@@ -17,3 +17,15 @@ func TestAnOperatorWithoutItsImageIsToldTheValue(t *testing.T) {
 		t.Errorf("got %v", Examine(facts))
 	}
 }
+
+func TestOnlyADeadNodeWithClaimsIsToBeTainted(t *testing.T) {
+	for _, hasClaims := range []bool{true, false} {
+		facts := healthy(t, 3)
+		down(&facts, 1)
+		facts.Nodes["b"] = Node{Trouble: []string{NotReady}}
+		facts.Snapshot.Pods[1].HasClaims = hasClaims
+		if advises(facts, "kubectl taint node b node.kubernetes.io/out-of-service") != hasClaims {
+			t.Errorf("with claims %v, got %v", hasClaims, Examine(facts))
+		}
+	}
+}

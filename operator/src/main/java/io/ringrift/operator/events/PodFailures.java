@@ -1,5 +1,6 @@
 package io.ringrift.operator.events;
 
+import io.ringrift.operator.model.LostNode;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -100,7 +101,7 @@ public final class PodFailures {
                 .forEach(pod -> trouble(namespace, pod)
                         .ifPresent(words -> explained.put(pod.name(), pod.withTrouble(Optional.of(words)))));
         explained.replaceAll(
-                (member, pod) -> isOverdue(pod) ? pod.withTrouble(Optional.of(silence(namespace, pod))) : pod);
+                (member, pod) -> isOverdue(pod) ? pod.withTrouble(Optional.of(silence(namespace, pod, workload))) : pod);
         return new ClusterObservation(seen.members(), explained, seen.replies(), missing);
     }
 
@@ -156,10 +157,10 @@ public final class PodFailures {
     }
 
     /** Kubernetes makes no other pod of that name before it knows that this one has ended: two could write to one disk. */
-    private static String silence(String namespace, PodObservation pod) {
-        return "its pod was deleted, but node " + pod.node().orElse("?")
-                + " has not confirmed its termination; if that node is permanently lost, run kubectl delete pod -n "
-                + namespace + " " + pod.name() + " --force";
+    private static String silence(String namespace, PodObservation pod, Optional<StatefulSet> workload) {
+        String node = pod.node().orElse("?");
+        return "its pod was deleted, but node " + node + " has not confirmed its termination; "
+                + LostNode.advice(node, "-n " + namespace + " " + pod.name(), LostNode.holdsDisks(workload));
     }
 
     private boolean waitsForSomething(PodObservation pod) {

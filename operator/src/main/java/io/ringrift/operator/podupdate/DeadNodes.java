@@ -1,5 +1,6 @@
 package io.ringrift.operator.podupdate;
 
+import io.ringrift.operator.model.LostNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.ringrift.operator.model.ClusterModel;
@@ -19,9 +20,10 @@ import java.util.Optional;
  *
  * @param nodes the node of each such member
  * @param selection the arguments with which kubectl selects the cluster's pods
+ * @param holdDisks whether the pods have claims
  */
-public record DeadNodes(Map<String, String> nodes, String selection) {
-    public static final DeadNodes NONE = new DeadNodes(Map.of(), "");
+public record DeadNodes(Map<String, String> nodes, String selection, boolean holdDisks) {
+    public static final DeadNodes NONE = new DeadNodes(Map.of(), "", false);
 
     public static DeadNodes of(ClusterModel model, List<Pod> pods, ClusterObservation seen, NodeView known) {
         Map<String, String> nodes = new HashMap<>();
@@ -37,7 +39,7 @@ public record DeadNodes(Map<String, String> nodes, String selection) {
             }
         }
         return new DeadNodes(
-                Map.copyOf(nodes), "-n " + model.namespace() + " -l " + Labels.CLUSTER + "=" + model.name());
+                Map.copyOf(nodes), "-n " + model.namespace() + " -l " + Labels.CLUSTER + "=" + model.name(), LostNode.holdsDisks(model.existing()));
     }
 
     /**
@@ -71,8 +73,8 @@ public record DeadNodes(Map<String, String> nodes, String selection) {
                 .sorted()
                 .toList();
         return Optional.of("node " + node + " of " + UnreachableMembers.names(members)
-                + " has stopped reporting: bring it back, or if it is permanently lost, run `kubectl delete pod "
-                + selection + " --field-selector spec.nodeName=" + node + " --force`");
+                + " has stopped reporting: bring it back, or "
+ + LostNode.advice(node, selection + " --field-selector spec.nodeName=" + node, holdDisks));
     }
 
     /** Why this pod cannot be replaced before a node is back or given up; empty if nothing of that kind holds it. */

@@ -103,6 +103,20 @@ class DeadNodeTest {
         assertThat(serving("v1")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"storage: {size: 4Gi}", "volumeClaimTemplates: [{metadata: {name: own}, spec: {resources: {requests: {storage: 4Gi}}}}]"})
+    void withClaimsTheStatusNamesTheTaintThatFreesTheDisks(String claims) {
+        start(0, claims + ",");
+        kill(Evidence.NODE, 8);
+
+        release("v2", 8);
+
+        operator.steps(8);
+        assertThat(operator.condition("PodsUpdated").getMessage())
+                .contains("machine is off", "kubectl taint node dead node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
+                .doesNotContain("--force");
+    }
+
     private void assertThatTheStatusNamesTheNode() {
         operator.steps(8);
         assertThat(operator.condition("PodsUpdated").getMessage())
@@ -173,4 +187,5 @@ class DeadNodeTest {
     private String spec(String image) {
         return "{template: {spec: {containers: [{name: w, image: %s}]}}, %s}".formatted(image, fields);
     }
+
 }
