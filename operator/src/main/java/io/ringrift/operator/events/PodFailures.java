@@ -52,7 +52,7 @@ public final class PodFailures {
     /** A cloud has made a volume by then. */
     private static final Duration PROVISIONING = Duration.ofSeconds(30);
 
-    private static final Set<String> OF_PODS = Set.of("FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox");
+    private static final Set<String> OF_PODS = Set.of("FailedMount", Attachments.FAILED, "FailedCreatePodSandBox");
 
     private final KubernetesClient client;
     private final InstantSource clock;
@@ -176,13 +176,13 @@ public final class PodFailures {
     private Optional<String> events(String namespace, String kind, String name, Set<String> reasons) {
         return answerCache.to(
                 "whether " + kind + " " + namespace + "/" + name + " has " + reasons,
-                () -> ofTheLatest(client.v1()
+                () -> Attachments.withoutPassingFailures(ofTheLatest(client.v1()
                                 .events()
                                 .inNamespace(namespace)
                                 .withField("involvedObject.kind", kind)
                                 .withField("involvedObject.name", name)
                                 .list()
-                                .getItems())
+                                .getItems()).toList(), clock.instant()).stream()
                         .filter(event -> reasons.contains(event.getReason()))
                         .filter(event -> when(event).plus(FRESH).isAfter(clock.instant()))
                         .max(Comparator.comparing(PodFailures::when))
@@ -199,7 +199,7 @@ public final class PodFailures {
                         uid.equals(Optional.ofNullable(event.getInvolvedObject().getUid())));
     }
 
-    private static Instant when(Event event) {
+    static Instant when(Event event) {
         if (event.getLastTimestamp() != null) {
             return Instant.parse(event.getLastTimestamp());
         }
