@@ -20,7 +20,7 @@ spec:
   consensus:
     voters: 5
   storage:
-    size: 1Gi
+    size: 4Gi
   template:
     metadata:
       labels:

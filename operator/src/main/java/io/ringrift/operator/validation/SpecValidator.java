@@ -199,9 +199,9 @@ public final class SpecValidator {
             require(
                     size != null
                             && Quantity.getAmountInBytes(new Quantity(size)).signum() > 0,
-                    "spec.storage.size is " + size + ": it must be greater than 0, such as 1Gi");
+                    "spec.storage.size is " + size + ": it must be greater than 0, such as 4Gi");
         } catch (IllegalArgumentException e) {
-            problems.add("spec.storage.size is " + size + ": it must be a quantity, such as 500Mi or 1Gi");
+            problems.add("spec.storage.size is " + size + ": it must be a quantity, such as 4Gi");
         }
     }
 
