@@ -29,6 +29,10 @@ case "$name ${1:-}" in
   'docker image') cat "$HOME/base" 2>/dev/null || true ;;
   'docker version') if [ -f "$HOME/podman" ]; then echo linux/linux/; else echo linux/arm64; fi ;;
   'docker push')
+    if [ -f "$HOME/immutable" ]; then
+      ! grep -qxF "$*" "$HOME/immutable" || { echo 'tag invalid: the tag is immutable' >&2; exit 1; }
+      echo "$*" >>"$HOME/immutable"
+    fi
     [ "$2" != --digestfile ] || printf 'sha256:1%063d' 0 >"$3"
     printf 'digest: sha256:%064d size: 1\n' 0 ;;
   'docker build')

@@ -408,6 +408,19 @@ class DemoScriptsTest {
     }
 
     @Test
+    void pushesAgainToARegistryWithImmutableTags() throws IOException {
+        install("docker", "mvn");
+        Files.createFile(home.resolve("immutable"));
+        run("hack/push", "").ok();
+        Files.writeString(home.resolve("base"), "patched");
+
+        Command.Result again = run("hack/push", "");
+
+        assertThat(again.ok()).contains("helm upgrade", " image.digest=sha256:0", " agent.image.digest=sha256:0", "agent@sha256:0");
+        assertThat(again.err()).contains("the tag is immutable").doesNotContain("login");
+    }
+
+    @Test
     void printsACommandThatUpdatesTheAgents() throws IOException {
         install("docker", "mvn");
 
