@@ -13,6 +13,10 @@ func (e *examination) rootAgents() {
 		return
 	}
 	do := "Set spec.agent.securityContext.runAsUser to another user than 0."
+	if e.resource.Spec.Storage != nil {
+		do = "Set spec.template.spec.securityContext.fsGroup, which also changes the group and modes of the files on your own volumes. " +
+			"Remove spec.agent.securityContext.runAsUser if it is 0."
+	}
 	if workload := e.resource.Spec.WorkloadRef; workload != nil && workload.StateVolume != "" {
 		do = "Give the pods of StatefulSet " + workload.Name + " a securityContext.fsGroup. Then set spec.agent.securityContext.runAsNonRoot " +
 			"to true, without runAsUser: 0. If volume " + workload.StateVolume + " ignores fsGroup, as NFS often does, also chown -R .ringrift/" +

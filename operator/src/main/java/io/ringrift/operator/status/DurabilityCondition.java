@@ -74,12 +74,17 @@ public final class DurabilityCondition {
                 .toList());
     }
 
-    /** Names the agents that cannot write to the owner's volume, and the ways out. */
+    /** Names the agents that cannot write to their volume, and the ways out. */
     static Optional<String> unwritable(RingRiftCluster cluster, ClusterObservation seen) {
         List<String> members = seen.reports().stream()
                 .filter(report -> report.dataDirectory() != DataDirectory.WRITABLE)
                 .map(AgentReport::nodeId)
                 .toList();
+        if (!members.isEmpty() && cluster.getSpec().storage() != null) {
+            return Optional.of("The agents of " + UnreachableMembers.names(members) + " cannot write to their volumes."
+                    + " Set spec.template.spec.securityContext.fsGroup, which also changes the group and modes of the files on"
+                    + " your own volumes, or set spec.agent.securityContext.runAsUser to 0.");
+        }
         if (members.isEmpty() || cluster.getSpec().stateVolume().isEmpty()) {
             return Optional.empty();
         }

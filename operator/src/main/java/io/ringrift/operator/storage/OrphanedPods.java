@@ -1,6 +1,6 @@
 package io.ringrift.operator.storage;
 
-import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An agent with a volume keeps the user id that the StatefulSet gave it. While that is being recreated, only its pods
- * still know the id. Pure.
+ * An agent with a volume keeps the user id and the fsGroup that the StatefulSet gave it. While that is being recreated, only its pods
+ * still know them. Pure.
  */
 public final class OrphanedPods {
     private OrphanedPods() {}
 
-    /** An agent that runs on a volume without a StatefulSet; empty if the platform chooses the ids anyway. */
-    private static Optional<Container> agent(ClusterModel model, List<Pod> pods) {
+    /** A pod whose agent runs on a volume without a StatefulSet; empty if the platform chooses the ids anyway. */
+    private static Optional<PodSpec> onVolume(ClusterModel model, List<Pod> pods) {
         if (model.existing().isPresent()
                 || model.spec().storage() == null
                 || model.platform().assignsUserIds()) {
@@ -25,18 +25,19 @@ public final class OrphanedPods {
         }
         return pods.stream()
                 .filter(pod -> !pod.isMarkedForDeletion() && !PodAgent.hasDataInEmptyDir(pod.getSpec()))
-                .flatMap(pod -> PodAgent.in(pod.getSpec()).stream())
+                .map(Pod::getSpec)
+.filter(pod -> PodAgent.in(pod).isPresent())
                 .findFirst();
     }
 
-    /** The model to build the StatefulSet from: without one, it gets a stand-in that holds only that agent. */
+    /** The model to build the StatefulSet from: without one, it gets a stand-in that holds only that agent and its pod's ids. */
     public static ClusterModel asWorkloadOf(ClusterModel model, List<Pod> pods) {
-        return agent(model, pods)
-                .map(agent -> model.with(Optional.of(standIn(agent, pods.size()))))
+        return onVolume(model, pods)
+                .map(pod -> model.with(Optional.of(standIn(pod, pods.size()))))
                 .orElse(model);
     }
 
-    private static StatefulSet standIn(Container agent, int replicas) {
+    private static StatefulSet standIn(PodSpec pod, int replicas) {
         return new StatefulSetBuilder()
                 .withNewMetadata()
                 .endMetadata()
@@ -45,7 +46,8 @@ public final class OrphanedPods {
                 .withNewMetadata()
                 .endMetadata()
                 .withNewSpec()
-                .withContainers(agent)
+                .withContainers(PodAgent.in(pod).orElseThrow())
+.withSecurityContext(pod.getSecurityContext())
                 .endSpec()
                 .endTemplate()
                 .endSpec()

@@ -66,7 +66,7 @@ public final class AgentContainer {
                 .withReadinessProbe(probe(model, "/health/ready", 5, 5, 3))
                 .withLivenessProbe(probe(model, "/health/live", 10, UNHURRIED, 15))
                 .withResources(resources(model))
-                .withSecurityContext(securityContext(model, AgentIds.of(model, pod)))
+                .withSecurityContext(securityContext(model, pod))
                 .build();
     }
 
@@ -183,7 +183,8 @@ public final class AgentContainer {
      * What the pod security standard "restricted" asks of a container, and a root file system that cannot be written; each only where the user has
      * not said otherwise.
      */
-    private static SecurityContext securityContext(ClusterModel model, AgentIds ids) {
+    private static SecurityContext securityContext(ClusterModel model, PodSpec pod) {
+        AgentIds ids = AgentIds.of(model, pod);
         SecurityContext wanted = model.spec().agent().securityContext();
         var context = wanted == null ? new SecurityContextBuilder() : new SecurityContextBuilder(wanted);
         context.withRunAsUser(ids.user()).withRunAsGroup(ids.group());
@@ -199,9 +200,9 @@ public final class AgentContainer {
         }
         if (!context.hasCapabilities()) {
             context.withNewCapabilities().withDrop("ALL").endCapabilities();
-            if (root && model.spec().stateVolume().isPresent()) {
+            if (root && VolumeAccess.overridesModes(model, pod)) {
                 // Many images run chown -R on their volume at each start, which takes the agent's files from it.
-                context.editCapabilities().withAdd("DAC_OVERRIDE").endCapabilities();
+                context.editCapabilities().withAdd(VolumeAccess.OVERRIDE).endCapabilities();
             }
         }
         if (!context.hasSeccompProfile()) {

@@ -13,9 +13,9 @@ import java.util.Optional;
  *
  * <p>What the resource says for the agent comes first. An agent with a volume keeps the ids that its cluster's pods have written it with: not every
  * kind of volume can be handed over to somebody else. Then the pod's own ids hold, which fit whatever rules there are for pods; but root
- * only for a {@link StateVolume}. Where nobody has set any, a platform that assigns ids does so; elsewhere they are the image's.
+ * only as {@link VolumeAccess} decides. Where nobody has set any, a platform that assigns ids does so; elsewhere they are the image's.
  *
- * @param volumeGroup for a pod whose user has named none
+ * @param volumeGroup the fsGroup to add; null for none
  */
 record AgentIds(Long user, Long group, Long volumeGroup) {
 
@@ -29,7 +29,7 @@ record AgentIds(Long user, Long group, Long volumeGroup) {
         SecurityContext wanted =
                 Optional.ofNullable(model.spec().agent().securityContext()).orElse(NOTHING);
         SecurityContext kept =
-                StateVolume.ids(model, workload).or(() -> kept(model)).orElse(NOTHING);
+                StateVolume.ids(model, workload).orElseGet(() -> VolumeAccess.ids(model, workload, kept(model).orElse(NOTHING)));
         boolean assigned = model.platform().assignsUserIds();
         boolean podIsRoot = pod != null && Long.valueOf(0).equals(pod.getRunAsUser());
         Long unsaid = assigned && !podIsRoot ? null : (Long) IMAGE;
@@ -37,7 +37,7 @@ record AgentIds(Long user, Long group, Long volumeGroup) {
         Long podGroup = pod == null ? null : pod.getRunAsGroup();
         Long user = first(wanted.getRunAsUser(), kept.getRunAsUser(), podUser, unsaid);
         Long group = first(wanted.getRunAsGroup(), kept.getRunAsGroup(), podGroup, unsaid);
-        return new AgentIds(user, group, assigned ? null : user);
+        return new AgentIds(user, group, VolumeAccess.addsFsGroup(model, workload) ? user : null);
     }
 
     private static Optional<SecurityContext> kept(ClusterModel model) {

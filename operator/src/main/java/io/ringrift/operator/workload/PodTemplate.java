@@ -152,14 +152,11 @@ public final class PodTemplate {
         return wanted == null ? GRACE_SECONDS : Math.max(wanted, LEAVE_SECONDS);
     }
 
-    /**
-     * A fresh volume belongs to root; the agent does not. Only with storage, and never over the user's own setting: it
-     * holds for every volume of the pod.
-     */
+    /** Adds the fsGroup that {@link VolumeAccess} asks for. */
     private static PodSecurityContext securityContext(ClusterModel model, PodSpec workload) {
         PodSecurityContext wanted = workload.getSecurityContext();
         Long group = AgentIds.of(model, workload).volumeGroup();
-        if (model.spec().storage() == null || group == null || (wanted != null && wanted.getFsGroup() != null)) {
+        if (group == null) {
             return wanted;
         }
         var context = wanted == null ? new PodSecurityContextBuilder() : new PodSecurityContextBuilder(wanted);

@@ -54,7 +54,7 @@ public final class StateVolume {
                 .map(Container::getSecurityContext)
                 .or(() -> Optional.of(
                                 new SecurityContextBuilder().withRunAsUser(0L).build())
-                        .filter(root -> needsRoot(model, pod)))
+                        .filter(root -> VolumeAccess.needsRoot(model, pod)))
                 .map(ids -> rootForbidden && Objects.equals(ids.getRunAsUser(), 0L)
                         ? ids.edit().withRunAsUser(null).build()
                         : ids);
@@ -72,16 +72,6 @@ public final class StateVolume {
                 .filter(container -> !PodAgent.CONTAINER.equals(container.getName()) && mayRunAsRoot(container, shared))
                 .map(Container::getName)
                 .toList();
-    }
-
-    /**
-     * The kubelet creates the directory as root, with the mode of the volume's root, which is usually 0755 without an
-     * fsGroup. The agent becomes root only in a pod that already allows it.
-     */
-    private static boolean needsRoot(ClusterModel model, PodSpec pod) {
-        return !hasFsGroup(pod)
-                && !model.platform().assignsUserIds()
-                && !rootContainers(pod).isEmpty();
     }
 
     private static boolean mayRunAsRoot(Container container, PodSecurityContext shared) {
