@@ -90,7 +90,8 @@ spec:
                   imagePullPolicy:
                     description: "Pull policy of the agent's image: Always, IfNotPresent\
                       \ or Never. Default: the chart's agent.imagePullPolicy, or else\
-                      \ IfNotPresent."
+                      \ IfNotPresent; but Never for an image ringrift/NAME without\
+                      \ a registry."
                     enum:
                     - "Always"
                     - "IfNotPresent"
@@ -811,8 +812,8 @@ spec:
                   httpFrom:
                     description: "Who may reach the agents' HTTP port, written like\
                       \ a NetworkPolicy's from. Members, pools, backup Jobs and the\
-                      \ operator always may, so [] admits only them. If unset, all\
-                      \ pods may."
+                      \ operator always may, so [] admits only them. If unset, that\
+                      \ holds for isolated pods too; other pods are not restricted."
                     items:
                       properties:
                         ipBlock:
@@ -869,14 +870,17 @@ spec:
                     type: "array"
                   networkPolicy:
                     default: true
-                    description: "Creates a NetworkPolicy that admits SWIM and Raft\
-                      \ only from the cluster's own pods. With workloadRef, only pools\
-                      \ get one."
+                    description: "Lets the operator write a NetworkPolicy for the\
+                      \ agents' ports. It does so only if another NetworkPolicy isolates\
+                      \ the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption\
+                      \ is false. With workloadRef, only pools get one."
                     type: "boolean"
                   openWorkloadPorts:
                     description: "Whether the NetworkPolicy opens the workload's ports\
                       \ to everybody. If unset, it does unless another NetworkPolicy\
-                      \ isolates the pods; a policy from before 0.5.0 stays open."
+                      \ isolates the pods. Set it to false if a policy of your network\
+                      \ plugin or administrator isolates them: the operator then admits\
+                      \ only the agents' traffic."
                     type: "boolean"
                   protectReads:
                     description: "Reading keys, work, assignments, locks and backups\
@@ -931,14 +935,13 @@ spec:
                     anyOf:
                     - type: "integer"
                     - type: "string"
-                    description: "Size of each agent's volume, for example 1Gi. It\
+                    description: "Size of each agent's volume, for example 4Gi. It\
                       \ can grow if the storage class allows it."
                     maxLength: 32
                     minLength: 1
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: "size must be a quantity greater than 0, such as 500Mi\
-                        \ or 1Gi"
+                    - message: "size must be a quantity greater than 0, such as 4Gi"
                       rule: "isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))"
                   storageClassName:
                     description: "Storage class of the volumes. Default: the default\

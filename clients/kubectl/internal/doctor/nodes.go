@@ -33,8 +33,8 @@ func (e *examination) lostNodes() {
 		state, do := strings.Join(e.Nodes[name].Trouble, ", "), "Bring the node back. If it is gone for good, let its pods move: kubectl delete node "+name
 		if hasClaims {
 			// Without the taint, the disks stay attached for six minutes.
-			do = "Bring the node back. If its machine is off, let its pods and disks move: kubectl taint node " + name +
-				" node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\nIf it is gone for good, then: kubectl delete node " + name
+			do = "Bring the node back. If its machine is off, let its pods and disks move with `kubectl taint node " + name +
+				" node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. If it is gone for good, then: kubectl delete node " + name
 		}
 		if state == "" {
 			state, do = "no such node", "Kubernetes replaces its pods in about a minute."

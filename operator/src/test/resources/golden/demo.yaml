@@ -251,71 +251,6 @@ spec:
     ringrift.io/role: "leader"
   type: "ClusterIP"
 ---
-apiVersion: "networking.k8s.io/v1"
-kind: "NetworkPolicy"
-metadata:
-  annotations:
-    ringrift.io/workload-ports: "open"
-  labels:
-    app.kubernetes.io/instance: "demo"
-    app.kubernetes.io/managed-by: "ringrift-operator"
-    app.kubernetes.io/name: "ringrift"
-    app.kubernetes.io/part-of: "ringrift"
-    ringrift.io/cluster: "demo"
-  name: "demo"
-  namespace: "games"
-  ownerReferences:
-  - apiVersion: "ringrift.io/v1alpha1"
-    kind: "RingRiftCluster"
-    blockOwnerDeletion: true
-    controller: true
-    name: "demo"
-    uid: "5f5d6e3a-0000-4000-8000-000000000001"
-spec:
-  ingress:
-  - ports:
-    - endPort: 4320
-      port: 1
-      protocol: "TCP"
-    - endPort: 8769
-      port: 4322
-      protocol: "TCP"
-    - endPort: 65535
-      port: 8771
-      protocol: "TCP"
-    - endPort: 7946
-      port: 1
-      protocol: "UDP"
-    - endPort: 65535
-      port: 7948
-      protocol: "UDP"
-    - endPort: 65535
-      port: 1
-      protocol: "SCTP"
-  - from:
-    - namespaceSelector: {}
-    - ipBlock:
-        cidr: "169.254.7.127/32"
-    - ipBlock:
-        cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"
-    ports:
-    - port: 8770
-      protocol: "TCP"
-  - from:
-    - podSelector:
-        matchLabels:
-          ringrift.io/cluster: "demo"
-    ports:
-    - port: 7947
-      protocol: "UDP"
-    - port: 4321
-      protocol: "TCP"
-  podSelector:
-    matchLabels:
-      ringrift.io/cluster: "demo"
-  policyTypes:
-  - "Ingress"
----
 apiVersion: "policy/v1"
 kind: "PodDisruptionBudget"
 metadata:
@@ -453,7 +388,7 @@ spec:
         - name: "RINGRIFT_TLS_DIR"
           value: "/etc/ringrift/tls"
         image: "ringrift/agent:0.1.0"
-        imagePullPolicy: "IfNotPresent"
+        imagePullPolicy: "Never"
         livenessProbe:
           failureThreshold: 15
           httpGet:
@@ -583,9 +518,6 @@ metadata:
     name: "demo"
     uid: "5f5d6e3a-0000-4000-8000-000000000001"
 spec:
-  selector:
-    matchLabels:
-      ringrift.io/cluster: "demo"
   podMetricsEndpoints:
   - port: "ringrift-http"
     path: "/metrics"
@@ -594,5 +526,8 @@ spec:
       serverName: "demo.games.svc"
       ca:
         secret:
-          name: "demo-tls"
           key: "ca.crt"
+          name: "demo-tls"
+  selector:
+    matchLabels:
+      ringrift.io/cluster: "demo"

@@ -182,12 +182,19 @@ class StageZeroIT {
                 .ok();
         demo.awaitReadyWith(5);
         assertThat(demo.objects()).noneMatch(object -> object.startsWith("networkpolicy"));
-        demo.kubectl("patch", "rrc/demo", "--type=merge", "-p", "{\"spec\":{\"security\":{\"openWorkloadPorts\":false}}}").ok();
+        demo.kubectl(
+                        "patch",
+                        "rrc/demo",
+                        "--type=merge",
+                        "-p",
+                        "{\"spec\":{\"security\":{\"openWorkloadPorts\":false}}}")
+                .ok();
         String proxy = "/api/v1/namespaces/default/pods/https:demo-0:8770/proxy/status";
-        await().atMost(FAILOVER).untilAsserted(() ->
-        assertThat(demo.kubectl("get", "--request-timeout=2s", "--raw", proxy).err())
-                .as("The NetworkPolicy drops the connections of the API server's proxy.")
-                .containsPattern("(?i)timeout|deadline"));
+        await().atMost(FAILOVER)
+                .untilAsserted(() -> assertThat(demo.kubectl("get", "--request-timeout=2s", "--raw", proxy)
+                                .err())
+                        .as("The NetworkPolicy drops the connections of the API server's proxy.")
+                        .containsPattern("(?i)timeout|deadline"));
 
         var environment = Map.of("KUBECONFIG", kubernetes.kubeconfig().toString());
         String report = Command.run(

@@ -105,7 +105,8 @@ class NetworkPoliciesIT {
 
             cluster.edit("{security: {httpFrom: [{ipBlock: {cidr: wrong}}]}}");
             cluster.awaitMessage("ObjectsApplied", "wrong");
-            cluster.edit("{security: {httpFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: other}}}]}}");
+            cluster.edit(
+                    "{security: {httpFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: other}}}]}}");
             awaitOpen(cluster.port, MEMBER, WORKER);
             cluster.edit("{security: {networkPolicy: false}}");
             cluster.awaitMessage("PortsExposed", "do not protect");
@@ -122,13 +123,16 @@ class NetworkPoliciesIT {
     }
 
     private void start(String spec) {
-        cluster.create("{stage: 0, replicas: 1, " + spec + ", " + TEMPLATE + "}").run(1).awaitCondition("Ready", "True");
+        cluster.create("{stage: 0, replicas: 1, " + spec + ", " + TEMPLATE + "}")
+                .run(1)
+                .awaitCondition("Ready", "True");
         create("ringrift.io/v1alpha1", "RingRiftPool", "gpu", "cluster: demo, replicas: 0, " + TEMPLATE);
     }
 
     private void awaitOurPolicies(String... names) {
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(policies().withLabel(Labels.MANAGED_BY).list().getItems())
+                .untilAsserted(() -> assertThat(
+                                policies().withLabel(Labels.MANAGED_BY).list().getItems())
                         .extracting(policy -> policy.getMetadata().getName())
                         .containsExactlyInAnyOrder(names));
     }

@@ -59,7 +59,8 @@ class PoolsIT {
         api.grantChartRights(namespace, List.of(namespace));
         operator = RunningOperator.withChartRights(api, namespace);
         cluster = new TestCluster(api.client(), namespace, "demo")
-                .create("{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}, security: {httpFrom: []}}")
+                .create(
+                        "{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}, security: {httpFrom: []}}")
                 .run(3);
         queue = cluster.nodes.queue();
         cluster.nodes.control(cluster.port);

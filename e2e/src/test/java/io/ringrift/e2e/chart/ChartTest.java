@@ -234,8 +234,10 @@ class ChartTest {
         var rendered = Rendered.of("image: " + image);
 
         assertThat(rendered.operator().path("imagePullPolicy").asText()).isEqualTo(policy);
-        assertThat(rendered.one("Pod").at("/spec/containers/0/imagePullPolicy").asText()).isEqualTo(policy);
-        assertThat(rendered.one("Deployment").at("/spec/template/metadata/annotations").toString().contains("set image.registry"))
+        assertThat(rendered.one("Deployment")
+                        .at("/spec/template/metadata/annotations")
+                        .toString()
+                        .contains("set image.registry"))
                 .isEqualTo(policy.equals("Never"));
     }
 

@@ -416,7 +416,8 @@ class DemoScriptsTest {
 
         Command.Result again = run("hack/push", "");
 
-        assertThat(again.ok()).contains("helm upgrade", " image.digest=sha256:0", " agent.image.digest=sha256:0", "agent@sha256:0");
+        assertThat(again.ok())
+                .contains("helm upgrade", " image.digest=sha256:0", " agent.image.digest=sha256:0", "agent@sha256:0");
         assertThat(again.err()).contains("the tag is immutable").doesNotContain("login");
     }
 

@@ -34,8 +34,9 @@ public record AgentSpec(
         @Default("INFO")
         LogLevel logLevel,
 
-        @JsonPropertyDescription("Pull policy of the agent's image: Always, IfNotPresent or Never. Default: the chart's"
-                + " agent.imagePullPolicy, or else IfNotPresent; but Never for an image ringrift/NAME without a registry.")
+        @JsonPropertyDescription(
+                "Pull policy of the agent's image: Always, IfNotPresent or Never. Default: the chart's"
+                        + " agent.imagePullPolicy, or else IfNotPresent; but Never for an image ringrift/NAME without a registry.")
         ImagePullPolicy imagePullPolicy,
 
         @JsonPropertyDescription(

@@ -36,9 +36,10 @@ public record SecuritySpec(
                 message = "tls cannot be changed: agents with and without TLS cannot communicate")
         Boolean tls,
 
-        @JsonPropertyDescription("Lets the operator write a NetworkPolicy for the agents' ports. It does so only if another"
-                + " NetworkPolicy isolates the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption is false."
-                + " With workloadRef, only pools get one.")
+        @JsonPropertyDescription(
+                "Lets the operator write a NetworkPolicy for the agents' ports. It does so only if another"
+                        + " NetworkPolicy isolates the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption is false."
+                        + " With workloadRef, only pools get one.")
         @Default("true")
         Boolean networkPolicy,
 
@@ -58,7 +59,7 @@ public record SecuritySpec(
         @JsonPropertyDescription(
                 "Who may reach the agents' HTTP port, written like a NetworkPolicy's from. Members, pools, backup"
                         + " Jobs and the operator always may, so [] admits only them. If unset, that holds for"
- + " isolated pods too; other pods are not restricted.")
+                        + " isolated pods too; other pods are not restricted.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Size(max = 32) List<NetworkPolicyPeer> httpFrom) {
     public SecuritySpec {

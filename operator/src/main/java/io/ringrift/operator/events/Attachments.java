@@ -28,6 +28,7 @@ final class Attachments {
         Instant first = failure.getFirstTimestamp() == null ? last : Instant.parse(failure.getFirstTimestamp());
         return first.plus(PATIENCE).isBefore(now)
                 && events.stream()
-                        .noneMatch(event -> SUCCEEDED.equals(event.getReason()) && !PodFailures.when(event).isBefore(last));
+                        .noneMatch(event -> SUCCEEDED.equals(event.getReason())
+                                && !PodFailures.when(event).isBefore(last));
     }
 }

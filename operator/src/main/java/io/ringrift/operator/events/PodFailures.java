@@ -1,12 +1,12 @@
 package io.ringrift.operator.events;
 
-import io.ringrift.operator.model.LostNode;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.kube.AnswerCache;
 import io.ringrift.operator.kube.Redaction;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.LostNode;
 import io.ringrift.operator.model.QuotaAdvice;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
@@ -100,8 +100,8 @@ public final class PodFailures {
                 .limit(MOST_PODS)
                 .forEach(pod -> trouble(namespace, pod)
                         .ifPresent(words -> explained.put(pod.name(), pod.withTrouble(Optional.of(words)))));
-        explained.replaceAll(
-                (member, pod) -> isOverdue(pod) ? pod.withTrouble(Optional.of(silence(namespace, pod, workload))) : pod);
+        explained.replaceAll((member, pod) ->
+                isOverdue(pod) ? pod.withTrouble(Optional.of(silence(namespace, pod, workload))) : pod);
         return new ClusterObservation(seen.members(), explained, seen.replies(), missing);
     }
 
@@ -176,13 +176,17 @@ public final class PodFailures {
     private Optional<String> events(String namespace, String kind, String name, Set<String> reasons) {
         return answerCache.to(
                 "whether " + kind + " " + namespace + "/" + name + " has " + reasons,
-                () -> Attachments.withoutPassingFailures(ofTheLatest(client.v1()
-                                .events()
-                                .inNamespace(namespace)
-                                .withField("involvedObject.kind", kind)
-                                .withField("involvedObject.name", name)
-                                .list()
-                                .getItems()).toList(), clock.instant()).stream()
+                () -> Attachments.withoutPassingFailures(
+                                ofTheLatest(client.v1()
+                                                .events()
+                                                .inNamespace(namespace)
+                                                .withField("involvedObject.kind", kind)
+                                                .withField("involvedObject.name", name)
+                                                .list()
+                                                .getItems())
+                                        .toList(),
+                                clock.instant())
+                        .stream()
                         .filter(event -> reasons.contains(event.getReason()))
                         .filter(event -> when(event).plus(FRESH).isAfter(clock.instant()))
                         .max(Comparator.comparing(PodFailures::when))

@@ -1,6 +1,5 @@
 package io.ringrift.operator.observation;
 
-import io.ringrift.operator.model.UnpublishedImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -9,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.model.UnpublishedImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -79,7 +79,9 @@ final class PodTrouble {
                     .filter(agent -> agent.getName().equals(container.getName()))
                     .map(Container::getImage)
                     .orElse(container.getImage());
-            boolean unpublished = waiting.getReason().equals("ErrImageNeverPull") && PodAgent.CONTAINER.equals(container.getName()) && UnpublishedImage.is(image);
+            boolean unpublished = waiting.getReason().equals("ErrImageNeverPull")
+                    && PodAgent.CONTAINER.equals(container.getName())
+                    && UnpublishedImage.is(image);
             return Optional.of("image " + image + " of container " + container.getName() + " cannot be pulled"
                     + because(unpublished ? UnpublishedImage.ADVICE : cause(waiting.getMessage())));
         }

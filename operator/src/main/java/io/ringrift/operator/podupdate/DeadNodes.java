@@ -1,10 +1,10 @@
 package io.ringrift.operator.podupdate;
 
-import io.ringrift.operator.model.LostNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.LostNode;
 import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
@@ -39,7 +39,9 @@ public record DeadNodes(Map<String, String> nodes, String selection, boolean hol
             }
         }
         return new DeadNodes(
-                Map.copyOf(nodes), "-n " + model.namespace() + " -l " + Labels.CLUSTER + "=" + model.name(), LostNode.holdsDisks(model.existing()));
+                Map.copyOf(nodes),
+                "-n " + model.namespace() + " -l " + Labels.CLUSTER + "=" + model.name(),
+                LostNode.holdsDisks(model.existing()));
     }
 
     /**
@@ -74,7 +76,7 @@ public record DeadNodes(Map<String, String> nodes, String selection, boolean hol
                 .toList();
         return Optional.of("node " + node + " of " + UnreachableMembers.names(members)
                 + " has stopped reporting: bring it back, or "
- + LostNode.advice(node, selection + " --field-selector spec.nodeName=" + node, holdDisks));
+                + LostNode.advice(node, selection + " --field-selector spec.nodeName=" + node, holdDisks));
     }
 
     /** Why this pod cannot be replaced before a node is back or given up; empty if nothing of that kind holds it. */

@@ -1,6 +1,5 @@
 package io.ringrift.operator.pool;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The pods and other objects of a pool. None of them carries {@link Labels#CLUSTER}, so the cluster's Services,
@@ -154,7 +154,8 @@ public final class PoolObjects {
         return Stream.of(
                         DesiredNetworkPolicy.of(
                                 model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers, isolation),
-                        DesiredNetworkPolicy.ofMembers(members.withPolicies(stored), metadata(names.get(1), common), peers))
+                        DesiredNetworkPolicy.ofMembers(
+                                members.withPolicies(stored), metadata(names.get(1), common), peers))
                 .flatMap(Optional::stream)
                 .toList();
     }

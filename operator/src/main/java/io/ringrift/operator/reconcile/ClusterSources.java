@@ -203,7 +203,8 @@ final class ClusterSources {
                             .withSecurityContext(container.getSecurityContext())
                             .withEnv(TemplateAdditions.compared(container));
                     if (agent.equals(Optional.of(container.getName()))) {
-                        kept.withImage(container.getImage()).withImagePullPolicy(container.getImagePullPolicy())
+                        kept.withImage(container.getImage())
+                                .withImagePullPolicy(container.getImagePullPolicy())
                                 .withPorts(container.getPorts())
                                 .withResources(container.getResources())
                                 .withVolumeMounts(PodAgent.stateMount(pod.getSpec()).stream()

@@ -70,12 +70,15 @@ public record DesiredObjects(
                                 .withName(model.outsideService())
                                 .endMetadata()
                                 .build()));
-        DesiredNetworkPolicy.of(model).ifPresentOrElse(wanted::add, () -> unwanted.add(new NetworkPolicyBuilder()
-                    .withNewMetadata()
-                    .withNamespace(model.namespace())
-                    .withName(model.name())
-                    .endMetadata()
-                    .build()));
+        DesiredNetworkPolicy.of(model)
+                .ifPresentOrElse(
+                        wanted::add,
+                        () -> unwanted.add(new NetworkPolicyBuilder()
+                                .withNewMetadata()
+                                .withNamespace(model.namespace())
+                                .withName(model.name())
+                                .endMetadata()
+                                .build()));
         boolean ours = model.spec().workloadRef() == null;
         budget(model, electorate, hold, wanted, unwanted);
         // An outdated one is on its way out, and would make pods of the new template with the old claims.

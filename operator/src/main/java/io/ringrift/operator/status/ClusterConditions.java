@@ -1,6 +1,5 @@
 package io.ringrift.operator.status;
 
-import io.ringrift.operator.observation.AgentReply;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusStatus;
@@ -8,6 +7,7 @@ import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -133,14 +133,17 @@ final class ClusterConditions {
                             + " failed, according to the other members."));
         }
         if (!seen.silent().isEmpty()) {
-            boolean timedOut = seen.replies().get(seen.silent().getFirst()) instanceof AgentReply.Silent silent && silent.timedOut();
+            boolean timedOut = seen.replies().get(seen.silent().getFirst()) instanceof AgentReply.Silent silent
+                    && silent.timedOut();
             troubles.add(new Reason(
                     "AgentsSilent",
                     "No answer from the agents of " + UnreachableMembers.names(seen.silent())
                             + " though their pods are ready: "
                             + reasonOfSilence(seen.silent().getFirst()) + "."
                             + MeshCondition.adviceForOperator(seen, httpPort())
-                                    .or(() -> Isolation.hiddenDenyAdvice(facts.cluster().getSpec()).filter(any -> timedOut))
+                                    .or(() -> Isolation.hiddenDenyAdvice(
+                                                    facts.cluster().getSpec())
+                                            .filter(any -> timedOut))
                                     .map(advice -> " " + advice)
                                     .orElse("")));
         }
@@ -509,9 +512,7 @@ final class ClusterConditions {
     }
 
     private String reasonOfSilence(String member) {
-        return seen.replies().get(member) instanceof AgentReply.Silent silent
-                ? silent.reason()
-                : "";
+        return seen.replies().get(member) instanceof AgentReply.Silent silent ? silent.reason() : "";
     }
 
     private static String all(List<Reason> reasons) {

@@ -1,8 +1,8 @@
 package io.ringrift.operator.status;
 
+import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.SecuritySpec;
-import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
@@ -28,7 +28,9 @@ final class Isolation {
     /** The way out of a deny that the operator cannot see, as a sentence; empty if the field would not help. */
     static Optional<String> hiddenDenyAdvice(RingRiftClusterSpec spec) {
         SecuritySpec security = spec.security();
-        return spec.workloadRef() == null && security.networkPolicy() && !Boolean.FALSE.equals(security.openWorkloadPorts())
+        return spec.workloadRef() == null
+                        && security.networkPolicy()
+                        && !Boolean.FALSE.equals(security.openWorkloadPorts())
                 ? Optional.of("If a policy of Cilium, Calico or an administrator denies ingress, set"
                         + " spec.security.openWorkloadPorts to false, and the operator admits the agents' traffic.")
                 : Optional.empty();

@@ -1,7 +1,7 @@
 package io.ringrift.operator.storage;
 
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.model.ClusterModel;
@@ -26,7 +26,7 @@ public final class OrphanedPods {
         return pods.stream()
                 .filter(pod -> !pod.isMarkedForDeletion() && !PodAgent.hasDataInEmptyDir(pod.getSpec()))
                 .map(Pod::getSpec)
-.filter(pod -> PodAgent.in(pod).isPresent())
+                .filter(pod -> PodAgent.in(pod).isPresent())
                 .findFirst();
     }
 
@@ -47,7 +47,7 @@ public final class OrphanedPods {
                 .endMetadata()
                 .withNewSpec()
                 .withContainers(PodAgent.in(pod).orElseThrow())
-.withSecurityContext(pod.getSecurityContext())
+                .withSecurityContext(pod.getSecurityContext())
                 .endSpec()
                 .endTemplate()
                 .endSpec()

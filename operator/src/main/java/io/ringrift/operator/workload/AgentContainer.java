@@ -1,6 +1,5 @@
 package io.ringrift.operator.workload;
 
-import io.ringrift.operator.model.UnpublishedImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -20,6 +19,7 @@ import io.ringrift.operator.model.AgentPorts;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.ServerDefaults;
+import io.ringrift.operator.model.UnpublishedImage;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.TokenRing;

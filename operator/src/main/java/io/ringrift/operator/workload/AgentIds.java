@@ -28,8 +28,8 @@ record AgentIds(Long user, Long group, Long volumeGroup) {
         PodSecurityContext pod = workload.getSecurityContext();
         SecurityContext wanted =
                 Optional.ofNullable(model.spec().agent().securityContext()).orElse(NOTHING);
-        SecurityContext kept =
-                StateVolume.ids(model, workload).orElseGet(() -> VolumeAccess.ids(model, workload, kept(model).orElse(NOTHING)));
+        SecurityContext kept = StateVolume.ids(model, workload)
+                .orElseGet(() -> VolumeAccess.ids(model, workload, kept(model).orElse(NOTHING)));
         boolean assigned = model.platform().assignsUserIds();
         boolean podIsRoot = pod != null && Long.valueOf(0).equals(pod.getRunAsUser());
         Long unsaid = assigned && !podIsRoot ? null : (Long) IMAGE;

@@ -55,7 +55,9 @@ final class VolumeAccess {
             return kept.edit().withRunAsUser(0L).build();
         }
         boolean hasGroup = !lacksFsGroup(model, pod) || addsFsGroup(model, pod);
-        return wasMadeRoot(kept) && (rootForbidden || hasGroup) ? kept.edit().withRunAsUser(null).build() : kept;
+        return wasMadeRoot(kept) && (rootForbidden || hasGroup)
+                ? kept.edit().withRunAsUser(null).build()
+                : kept;
     }
 
     /** Whether a root agent needs {@link #OVERRIDE}, because its files may belong to another user. */
@@ -82,7 +84,8 @@ final class VolumeAccess {
     /** The modes have changed already, and the agent and the workload may both depend on the group. */
     private static boolean hadFsGroup(ClusterModel model) {
         return model.existing()
-                .filter(workload -> StateVolume.hasFsGroup(workload.getSpec().getTemplate().getSpec()))
+                .filter(workload ->
+                        StateVolume.hasFsGroup(workload.getSpec().getTemplate().getSpec()))
                 .isPresent();
     }
 
@@ -90,25 +93,32 @@ final class VolumeAccess {
         return volume.getEmptyDir() != null
                 || volume.getHostPath() != null
                 || declaredModes(volume)
-                        .filter(modes -> modes.stream()
-                                .allMatch(mode -> mode == null || (mode & GROUP_READS) == GROUP_READS))
+                        .filter(modes ->
+                                modes.stream().allMatch(mode -> mode == null || (mode & GROUP_READS) == GROUP_READS))
                         .isPresent();
     }
 
     /** Empty for a volume whose files the kubelet does not write. A null is the default, 0644. */
     private static Optional<List<Integer>> declaredModes(Volume volume) {
         if (volume.getSecret() != null) {
-            return modes(volume.getSecret().getDefaultMode(), ofKeys(volume.getSecret().getItems()));
+            return modes(
+                    volume.getSecret().getDefaultMode(),
+                    ofKeys(volume.getSecret().getItems()));
         }
         if (volume.getConfigMap() != null) {
-            return modes(volume.getConfigMap().getDefaultMode(), ofKeys(volume.getConfigMap().getItems()));
+            return modes(
+                    volume.getConfigMap().getDefaultMode(),
+                    ofKeys(volume.getConfigMap().getItems()));
         }
         if (volume.getDownwardAPI() != null) {
-            return modes(volume.getDownwardAPI().getDefaultMode(), ofFields(volume.getDownwardAPI().getItems()));
+            return modes(
+                    volume.getDownwardAPI().getDefaultMode(),
+                    ofFields(volume.getDownwardAPI().getItems()));
         }
         return Optional.ofNullable(volume.getProjected())
                 .flatMap(projected -> modes(
-                        projected.getDefaultMode(), projected.getSources().stream().flatMap(VolumeAccess::ofSource)));
+                        projected.getDefaultMode(),
+                        projected.getSources().stream().flatMap(VolumeAccess::ofSource)));
     }
 
     private static Optional<List<Integer>> modes(Integer byDefault, Stream<Integer> ofItems) {
@@ -122,7 +132,9 @@ final class VolumeAccess {
         if (source.getConfigMap() != null) {
             return ofKeys(source.getConfigMap().getItems());
         }
-        return source.getDownwardAPI() == null ? Stream.empty() : ofFields(source.getDownwardAPI().getItems());
+        return source.getDownwardAPI() == null
+                ? Stream.empty()
+                : ofFields(source.getDownwardAPI().getItems());
     }
 
     private static Stream<Integer> ofKeys(List<KeyToPath> items) {

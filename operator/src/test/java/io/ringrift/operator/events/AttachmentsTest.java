@@ -25,7 +25,9 @@ class AttachmentsTest {
         Event failure = event(reason, 0, repeated);
         List<Event> events = List.of(failure, event("SuccessfulAttachVolume", attached, attached));
 
-        assertThat(Attachments.withoutPassingFailures(events, Instant.ofEpochSecond(now)).contains(failure)).isEqualTo(counts);
+        assertThat(Attachments.withoutPassingFailures(events, Instant.ofEpochSecond(now))
+                        .contains(failure))
+                .isEqualTo(counts);
     }
 
     private static Event event(String reason, int first, int last) {

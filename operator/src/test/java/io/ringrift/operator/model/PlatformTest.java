@@ -109,8 +109,8 @@ class PlatformTest {
 
     @Test
     void everyPodPullsAsTheOperatorWasToldAndAsItsTemplateSays() {
-        ClusterModel model = model(
-                        "{stage: 0, agent: {image: example.com/agent}, template: {spec: {" + WORK + ", imagePullSecrets: [{name: own}, {name: pull}]}}}")
+        ClusterModel model = model("{stage: 0, agent: {image: example.com/agent}, template: {spec: {" + WORK
+                        + ", imagePullSecrets: [{name: own}, {name: pull}]}}}")
                 .on(PRIVATE_REGISTRY);
 
         assertThat(spec(model).getImagePullSecrets())

@@ -23,7 +23,8 @@ class UnpublishedImageTest {
             {image: 'someone/ringrift-agent:1'}    | IfNotPresent
             """)
     void isNotPulledUnlessTheResourceSaysSo(String agent, String policy) {
-        assertThat(policy(DesiredStatefulSet.of(model("{stage: 0, agent: " + agent + "}")))).isEqualTo(policy);
+        assertThat(policy(DesiredStatefulSet.of(model("{stage: 0, agent: " + agent + "}"))))
+                .isEqualTo(policy);
     }
 
     @Test
@@ -32,18 +33,30 @@ class UnpublishedImageTest {
         ClusterModel.agentIn(earlier).orElseThrow().setImagePullPolicy("IfNotPresent");
         ClusterModel upgraded = model("").with(Optional.of(earlier));
 
-        assertThat(DesiredStatefulSet.of(upgraded).getSpec().getTemplate()).isEqualTo(earlier.getSpec().getTemplate());
-        assertThat(policy(DesiredStatefulSet.of(upgraded.withAgentImage("ringrift/agent:2")))).isEqualTo("Never");
+        assertThat(DesiredStatefulSet.of(upgraded).getSpec().getTemplate())
+                .isEqualTo(earlier.getSpec().getTemplate());
+        assertThat(policy(DesiredStatefulSet.of(upgraded.withAgentImage("ringrift/agent:2"))))
+                .isEqualTo("Never");
     }
 
     @Test
     void aNodeWithoutTheImageIsExplainedWithWhatToSet() {
         Pod pod = new PodBuilder()
-                .withNewMetadata().withName("demo-0").withUid("uid").withCreationTimestamp("2026-01-01T00:00:00Z").endMetadata()
-                .withSpec(DesiredStatefulSet.of(model("")).getSpec().getTemplate().getSpec())
+                .withNewMetadata()
+                .withName("demo-0")
+                .withUid("uid")
+                .withCreationTimestamp("2026-01-01T00:00:00Z")
+                .endMetadata()
+                .withSpec(
+                        DesiredStatefulSet.of(model("")).getSpec().getTemplate().getSpec())
                 .withNewStatus()
-                .addNewContainerStatus().withName(PodAgent.CONTAINER).withRestartCount(0).withReady(false)
-                .withNewState().withNewWaiting("not present", "ErrImageNeverPull").endState()
+                .addNewContainerStatus()
+                .withName(PodAgent.CONTAINER)
+                .withRestartCount(0)
+                .withReady(false)
+                .withNewState()
+                .withNewWaiting("not present", "ErrImageNeverPull")
+                .endState()
                 .endContainerStatus()
                 .endStatus()
                 .build();

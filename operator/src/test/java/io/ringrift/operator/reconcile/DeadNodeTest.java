@@ -104,7 +104,11 @@ class DeadNodeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"storage: {size: 4Gi}", "volumeClaimTemplates: [{metadata: {name: own}, spec: {resources: {requests: {storage: 4Gi}}}}]"})
+    @ValueSource(
+            strings = {
+                "storage: {size: 4Gi}",
+                "volumeClaimTemplates: [{metadata: {name: own}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 4Gi}}}}]"
+            })
     void withClaimsTheStatusNamesTheTaintThatFreesTheDisks(String claims) {
         start(0, claims + ",");
         kill(Evidence.NODE, 8);
@@ -113,7 +117,9 @@ class DeadNodeTest {
 
         operator.steps(8);
         assertThat(operator.condition("PodsUpdated").getMessage())
-                .contains("machine is off", "kubectl taint node dead node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
+                .contains(
+                        "machine is off",
+                        "kubectl taint node dead node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
                 .doesNotContain("--force");
     }
 
@@ -187,5 +193,4 @@ class DeadNodeTest {
     private String spec(String image) {
         return "{template: {spec: {containers: [{name: w, image: %s}]}}, %s}".formatted(image, fields);
     }
-
 }

@@ -75,7 +75,8 @@ class DesiredObjectsTest {
 
     @Test
     void whatPodsNeedComesBeforeThePods() {
-        assertThat(names(objects(model("{stage: 0, security: {httpFrom: []}}"), true).wanted()))
+        assertThat(names(objects(model("{stage: 0, security: {httpFrom: []}}"), true)
+                        .wanted()))
                 .containsExactly(
                         "Secret demo-credential",
                         "Secret demo-token-ring",
@@ -111,7 +112,9 @@ class DesiredObjectsTest {
                 .containsExactly("Service demo-outside", "NetworkPolicy demo", "PodDisruptionBudget demo");
         assertThat(names(objects.wanted()))
                 .doesNotContain("NetworkPolicy demo", "PodDisruptionBudget demo", "PodMonitor demo");
-        assertThat(objects(model("{stage: 0, outside: {}, security: {httpFrom: []}}"), false).unwanted()).isEmpty();
+        assertThat(objects(model("{stage: 0, outside: {}, security: {httpFrom: []}}"), false)
+                        .unwanted())
+                .isEmpty();
     }
 
     @Test

@@ -85,7 +85,8 @@ class DesiredNetworkPolicyTest {
     }
 
     private static List<NetworkPolicyIngressRule> rules(int http, int swim, int raft) {
-        var model = model("{stage: 0, security: {tls: false}, ports: {http: " + http + ", swim: " + swim + ", raft: " + raft + "}}");
+        var model = model("{stage: 0, security: {tls: false}, ports: {http: " + http + ", swim: " + swim + ", raft: "
+                + raft + "}}");
         return DesiredNetworkPolicy.of(model).orElseThrow().getSpec().getIngress();
     }
 

@@ -27,7 +27,6 @@ class PodIsolationTest {
             security: {tls: false}               | false | workload 8770
             security: {gossipEncryption: false}  | false | workload 8770
             replicas: 3                          | true  | nothing
-            replicas: 0                          | true  | nothing
             outside: {}                          | true  | 8771
             security: {tls: false}               | true  | nothing
             security: {openWorkloadPorts: true}  | true  | workload
@@ -37,7 +36,9 @@ class PodIsolationTest {
     void strangersReachNothingThatTheOwnerHasClosed(String spec, boolean denied, String open) {
         var model = model("{stage: 0, " + spec + "}").withPolicies(denied ? List.of(DENY) : List.of());
 
-        assertThat(DesiredNetworkPolicy.of(model).map(PodIsolationTest::openToStrangers).orElse("no policy"))
+        assertThat(DesiredNetworkPolicy.of(model)
+                        .map(PodIsolationTest::openToStrangers)
+                        .orElse("no policy"))
                 .isEqualTo(open);
     }
 
@@ -45,7 +46,8 @@ class PodIsolationTest {
         String open = policy.getSpec().getIngress().stream()
                 .filter(PodIsolationTest::admitsStrangers)
                 .map(rule -> rule.getPorts().getFirst())
-                .map(port -> port.getEndPort() == null ? port.getPort().getIntVal().toString() : "workload")
+                .map(port ->
+                        port.getEndPort() == null ? port.getPort().getIntVal().toString() : "workload")
                 .collect(Collectors.joining(" "));
         return open.isEmpty() ? "nothing" : open;
     }

@@ -48,7 +48,8 @@ class VolumeAccessTest {
     void claimTemplatesHoldTheOwnersFilesToo() {
         String claims = "volumeClaimTemplates: [{metadata: {name: data}, spec: {}}],";
 
-        assertThat(fsGroup(pod(cluster(STORAGE + claims, "emptyDir: {}", "{}")))).isNull();
+        assertThat(fsGroup(pod(cluster(STORAGE + claims, "emptyDir: {}", "{}"))))
+                .isNull();
     }
 
     @Test
@@ -57,7 +58,8 @@ class VolumeAccessTest {
 
         assertThat(agent(pod(cluster(STORAGE, KEY, "{runAsNonRoot: true}").with(root))))
                 .isEqualTo(agent(root.get().getSpec().getTemplate().getSpec()));
-        SecurityContext hardened = agent(pod(cluster(STORAGE, KEY, "{fsGroup: 7}").with(root)));
+        SecurityContext hardened =
+                agent(pod(cluster(STORAGE, KEY, "{fsGroup: 7}").with(root)));
         assertThat(hardened.getRunAsUser()).isEqualTo(AgentIds.IMAGE);
         assertThat(hardened.getCapabilities().getAdd()).isEmpty();
     }
@@ -67,15 +69,17 @@ class VolumeAccessTest {
         ClusterModel model = cluster(STORAGE, KEY, "{}");
         StatefulSet earlier = running(cluster(STORAGE, KEY, "{fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}"));
         PodSpec pod = earlier.getSpec().getTemplate().getSpec();
-        var orphan = new PodBuilder().withNewMetadata().endMetadata().withSpec(pod).build();
+        var orphan =
+                new PodBuilder().withNewMetadata().endMetadata().withSpec(pod).build();
 
         assertThat(pod(model.with(Optional.of(earlier)))).isEqualTo(pod);
         assertThat(pod(OrphanedPods.asWorkloadOf(model, List.of(orphan)))).isEqualTo(pod);
     }
 
     private static ClusterModel cluster(String fields, String volume, String pod) {
-        return model("{stage: 0, %s template: {spec: {securityContext: %s, containers: [{name: w, image: w}], volumes: [{name: own, %s}]}}}"
-                .formatted(fields, pod, volume));
+        return model(
+                "{stage: 0, %s template: {spec: {securityContext: %s, containers: [{name: w, image: w}], volumes: [{name: own, %s}]}}}"
+                        .formatted(fields, pod, volume));
     }
 
     private static StatefulSet running(ClusterModel model) {
@@ -89,7 +93,9 @@ class VolumeAccessTest {
     }
 
     private static Long fsGroup(PodSpec pod) {
-        return Optional.ofNullable(pod.getSecurityContext()).map(PodSecurityContext::getFsGroup).orElse(null);
+        return Optional.ofNullable(pod.getSecurityContext())
+                .map(PodSecurityContext::getFsGroup)
+                .orElse(null);
     }
 
     private static SecurityContext agent(PodSpec pod) {

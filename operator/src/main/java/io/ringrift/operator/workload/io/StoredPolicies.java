@@ -24,7 +24,9 @@ public final class StoredPolicies {
 
     /** Without the index, each cluster would unpack the policies of all others. Call it before the informer starts. */
     public static void index(InformerEventSource<NetworkPolicy, RingRiftCluster> source) {
-        source.addIndexer(FOREIGN_BY_NAMESPACE, policy -> isForeign(policy) ? List.of(policy.getMetadata().getNamespace()) : List.of());
+        source.addIndexer(
+                FOREIGN_BY_NAMESPACE,
+                policy -> isForeign(policy) ? List.of(policy.getMetadata().getNamespace()) : List.of());
     }
 
     /** Those in the cluster's namespace that the operator did not write. */
@@ -35,7 +37,9 @@ public final class StoredPolicies {
         String namespace = cluster.getMetadata().getNamespace();
         return Informers.hasSynced(source, namespace)
                 ? source.byIndex(FOREIGN_BY_NAMESPACE, namespace)
-                : list(client, namespace).stream().filter(StoredPolicies::isForeign).toList();
+                : list(client, namespace).stream()
+                        .filter(StoredPolicies::isForeign)
+                        .toList();
     }
 
     private static List<NetworkPolicy> list(KubernetesClient client, String namespace) {
