@@ -161,7 +161,7 @@ class ClusterActionsIT {
 
     @Test
     void aNewImageReachesAVoterThatMustStayInPlace() {
-        run(3, RAFT);
+        run(3, RAFT + ", storage: {size: 1Gi}, work: {finishWithin: 1h}");
         IntStream.range(0, 3).forEach(ordinal -> cluster.nodes.containers(ordinal, true, true));
         cluster.nodes.agents().forEach(agent -> agent.holdState("1-a"));
         cluster.nodes.agent(0).tellOfState("1-a");
@@ -170,7 +170,7 @@ class ClusterActionsIT {
         cluster.awaitCondition("QueueSuspended", "True");
         skip(Duration.ofMinutes(1));
 
-        cluster.edit("{agent: {image: repaired}, storage: {size: 1Gi}}");
+        cluster.edit("{agent: {image: repaired}}");
         awaitAgentInTemplate("repaired");
         observeTemplate("first", "second");
 

@@ -230,7 +230,7 @@ class ReleaseHealthIT {
         cluster.awaitCondition("RolledOut", "True");
         tools.spec(spec + ", replicas: 0").expect("would lose");
 
-        tools.spec(spec + ", replicas: 0, ephemeralState: true");
+        cluster.edit("{ephemeralState: true}");
         await().atMost(PATIENCE).until(() -> cluster.workload().get().getSpec().getReplicas() == 0);
         cluster.nodes.delete(0);
         tools.awaitColumn("Complete").expect("scaled to zero");

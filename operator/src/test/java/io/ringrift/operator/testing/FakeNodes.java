@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.storage.MissingPods;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
@@ -289,6 +291,12 @@ public final class FakeNodes implements AutoCloseable {
                 .withNodeName(apart ? "node-" + ordinal : "node")
                 .endSpec()
                 .build();
+        if (workload.getSpec().getVolumeClaimTemplates().stream()
+                .anyMatch(claim -> claim.getMetadata().getName().equals(PodAgent.DATA_VOLUME))) {
+            pod.getSpec()
+                    .setVolumes(
+                            MissingPods.pod(workload, name, ordinal).getSpec().getVolumes());
+        }
         client.resource(pod).create();
         patchStatus(
                 name,
