@@ -62,7 +62,7 @@ public final class ReportMasking {
         List<Secret> secrets = new ArrayList<>(credential.known());
         AccessRules.bearer(request.headers())
                 .filter(LimitedTokens::isLimited)
-                .ifPresent(token -> secrets.add(LimitedTokens.randomPart(token)));
+                .ifPresent(token -> secrets.add(new Secret(LimitedTokens.randomPart(token))));
         return new TokenMask(secrets, view.get().config().security().limitedTokens());
     }
 

@@ -2,7 +2,6 @@ package io.ringrift.agent.config.tokens;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringrift.agent.config.Secret;
 import java.net.URLDecoder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -64,8 +63,8 @@ public record LimitedTokens(Map<String, LimitedToken> byHash, List<String> ignor
     }
 
     /** The part of a limited token that its name does not give away. */
-    public static Secret randomPart(String token) {
-        return new Secret(token.substring(token.lastIndexOf('_') + 1));
+    public static String randomPart(String token) {
+        return token.substring(token.lastIndexOf('_') + 1);
     }
 
     /** The places in a text that hold one of these tokens. */
