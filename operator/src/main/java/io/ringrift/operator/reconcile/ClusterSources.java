@@ -189,7 +189,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node, data volumes, security contexts, the agent's image, ports, resources and identity, and compared variables stay. */
+    /** Of a pod's spec only the node, data volumes, security contexts, restart policies, the agent's image, ports, resources and identity, and compared variables stay. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -201,6 +201,7 @@ final class ClusterSources {
                     ContainerBuilder kept = new ContainerBuilder()
                             .withName(container.getName())
                             .withSecurityContext(container.getSecurityContext())
+                            .withRestartPolicy(container.getRestartPolicy())
                             .withEnv(TemplateAdditions.compared(container));
                     if (agent.equals(Optional.of(container.getName()))) {
                         kept.withImage(container.getImage())

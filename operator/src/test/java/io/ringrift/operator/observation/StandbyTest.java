@@ -63,6 +63,7 @@ class StandbyTest {
         return Serialization.unmarshal(
                 """
                 metadata: {name: p, creationTimestamp: '2026-01-01T00:00:00Z'}
+                spec: {}
                 status:
                   conditions: [{type: Ready, status: 'False'}]
                   initContainerStatuses:
