@@ -155,6 +155,7 @@ final class AgentRoutes {
                 .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
                 .put("data_dir", dataDirectory.get())
                 .put("storage_problem", storageProblem.get().orElse(null))
+                .put("loss_problem", state.lossProblem().orElse(null))
                 .put("lead", JsonObject.of("leaderless_ms", lead.leaderless().toMillis(), "unfenced", lead.unfenced()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(

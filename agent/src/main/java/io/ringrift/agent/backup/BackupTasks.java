@@ -69,7 +69,7 @@ final class BackupTasks {
             String skipped = damaged.isEmpty() ? "" : " Skipped as damaged: " + names(damaged) + ".";
             return "Restored " + store.name(backup) + "." + skipped + handOver(backup, status.group());
         }
-        return startEmpty();
+        return startEmpty(status);
     }
 
     /** The restore has succeeded, so a failure here must not hide that. */
@@ -82,11 +82,15 @@ final class BackupTasks {
         }
     }
 
-    private String startEmpty() throws IOException {
+    private String startEmpty(ClusterClient.Status status) throws IOException {
         List<String> files = store.finishedFiles().stream().map(store::name).toList();
         if (!files.isEmpty()) {
             throw new IOException("none of these files is a valid backup with a name like 20260102T030405.000Z.gz: "
                     + names(files) + ". Remove them to start empty");
+        }
+        if (status.lost()) {
+            throw new IOException("the replicated state was lost, and there is no backup of it. To start empty,"
+                    + " acknowledge the loss as the condition DataLoss describes");
         }
         byte[] empty = new ReplicatedState().backup().next();
         cluster.restoreIfEmpty(new ByteArrayInputStream(empty), empty.length);

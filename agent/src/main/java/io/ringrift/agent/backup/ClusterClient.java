@@ -38,8 +38,11 @@ final class ClusterClient {
     private final Optional<Path> tokenFile;
     private final Optional<Path> caFile;
 
-    /** @param group the Raft group whose state the agent holds */
-    record Status(String group, boolean awaitsRestore) {}
+    /**
+     * @param group the Raft group whose state the agent holds
+     * @param lost that state is empty, and replaces one whose loss is not acknowledged
+     */
+    record Status(String group, boolean awaitsRestore, boolean lost) {}
 
     /** Operators before 0.7.0 look for the words of this message. */
     static final class UnreachableException extends IOException {
@@ -65,7 +68,10 @@ final class ClusterClient {
                 throw new IOException(url + " holds no replicated state: "
                         + raft.getString("message", "it is not a voter, or the stage is below 3"));
             }
-            return new Status(group, child(status, "replicated_state").getBoolean("awaits_restore", false));
+            return new Status(
+                    group,
+                    child(status, "replicated_state").getBoolean("awaits_restore", false),
+                    status.getString("loss_problem") != null);
         } catch (DecodeException | ClassCastException e) {
             throw new IOException(url + " did not return a valid agent response", e);
         }

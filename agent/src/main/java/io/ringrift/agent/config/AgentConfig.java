@@ -118,14 +118,16 @@ public record AgentConfig(
      *
      * @param group the Raft group that holds it; empty: none is known to
      * @param lost the last loss of such a group that still matters
+     * @param required the group whose state clients rely on, so that an empty one must not answer in its place
      * @param fenceFloor what epochs and lock tokens must exceed; 0 for none
      */
-    public record KnownState(Optional<String> group, Optional<LostState> lost, long fenceFloor) {
+    public record KnownState(
+            Optional<String> group, Optional<LostState> lost, Optional<String> required, long fenceFloor) {
         /** Nothing is known. */
         public static final KnownState NONE = new KnownState(Optional.empty(), Optional.empty());
 
         public KnownState(Optional<String> group, Optional<LostState> lost) {
-            this(group, lost, 0);
+            this(group, lost, Optional.empty(), 0);
         }
     }
 

@@ -34,7 +34,7 @@ public record StorageGate(Supplier<AgentConfig> config, boolean fallback, boolea
 
     private Optional<String> cause(AgentConfig.Raft raft) {
         return switch (raft.storage()) {
-            case ANY -> Optional.empty();
+            case ANY, EPHEMERAL -> Optional.empty();
             case VOLUME -> volumeProblem(raft);
             case REFUSED ->
                 Optional.of("This cluster has no volumes, so it stores no keys, work or locks. Set spec.storage.size,"

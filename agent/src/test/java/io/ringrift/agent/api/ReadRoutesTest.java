@@ -52,7 +52,7 @@ class ReadRoutesTest {
                    "swim": {"enabled": false, "available": false, "members": 0, "alive": 0, "suspected": 0, "failed": 0},
                    "raft": {"enabled": false, "available": false},
                    "hybrid_status": {"swim_fallback_active": false, "raft_fallback_active": true}},
-                 "data_dir": "writable", "storage_problem": null, "disk": null, "disk_problem": null,
+                 "data_dir": "writable", "storage_problem": null, "loss_problem": null, "disk": null, "disk_problem": null,
                  "replicated_state": null, "certificate_not_after": null, "lead": {"leaderless_ms": 0, "unfenced": false},
                  "protect_reads": false, "token_ring": null,
                  "limited_tokens_digest": "e3b0c44298fc1c14", "incidents": {"count": 0, "latest": []}, "faults": [], "cpu": null,

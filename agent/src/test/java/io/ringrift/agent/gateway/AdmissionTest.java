@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class AdmissionTest {
     private final Vertx vertx = Vertx.vertx();
     private final StateLog log = new InstantLog();
-    private final Waiters waiters = new Waiters(vertx, log, () -> Duration.ZERO);
+    private final Waiters waiters = new Waiters(vertx, log, () -> Duration.ZERO, () -> false);
     private final Admission admission = new Admission(
             vertx,
             () -> Duration.ZERO,
@@ -33,7 +33,7 @@ class AdmissionTest {
             waiters,
             new AnswerLimit(vertx, () -> Duration.ZERO, log),
             new LargeResults(log),
-            request -> false,
+            _ -> Optional.empty(),
             new StorageGate(Configs.of("n-0")::build, false, false));
 
     @AfterEach

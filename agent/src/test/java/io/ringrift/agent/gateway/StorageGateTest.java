@@ -15,6 +15,7 @@ class StorageGateTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             any     | true  | true  | false |
+            ephemeral | true | true | false |
             refused | false | false | false | has no volumes
             refused | false | true  | true  | has no volumes
             volume  | false | false | false |

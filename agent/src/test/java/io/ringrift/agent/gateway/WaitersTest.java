@@ -30,7 +30,7 @@ class WaitersTest {
     private final Vertx vertx = Vertx.vertx();
     private final Context loop = vertx.getOrCreateContext();
     private final InstantLog log = new InstantLog();
-    private final Waiters waiters = new Waiters(vertx, log, () -> Duration.ofNanos(System.nanoTime()));
+    private final Waiters waiters = new Waiters(vertx, log, () -> Duration.ofNanos(System.nanoTime()), () -> false);
 
     @AfterEach
     void end() {
@@ -87,7 +87,7 @@ class WaitersTest {
     void shortWaitsForALockEndOnTime() throws Exception {
         apply(new Command.AcquireLock("l", "holder", 600_000));
         AtomicReference<Duration> now = new AtomicReference<>(Duration.ZERO);
-        Waiters onGivenClock = new Waiters(vertx, log, now::get);
+        Waiters onGivenClock = new Waiters(vertx, log, now::get, () -> false);
         StateRequest acquire = StateRequest.of(new Command.AcquireLock("l", "next", 300));
         List<Waiters.Wanted> waits = List.of(
                 new Waiters.Wanted(acquire, Duration.ofMillis(20)), new Waiters.Wanted(acquire, Duration.ofMillis(50)));
@@ -104,7 +104,7 @@ class WaitersTest {
     @Test
     void oneWhoIsToldToAskOnArrivalKeepsTheTurn() throws Exception {
         apply(new Command.AcquireLock("l", "holder", 600_000));
-        Waiters onStoppedClock = new Waiters(vertx, log, () -> Duration.ZERO);
+        Waiters onStoppedClock = new Waiters(vertx, log, () -> Duration.ZERO, () -> false);
         Command.AcquireLock first = new Command.AcquireLock("l", "first", 300);
         List<Waiters.Wanted> message = Stream.of(first, new Command.AcquireLock("l", "second", 300))
                 .map(acquire -> new Waiters.Wanted(StateRequest.of(acquire), Duration.ofMillis(100)))

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,32 @@ class NoVolumeIT {
             assertThat(client.get("/kv/kept").expect(200).getInteger("value")).isEqualTo(1);
             client.post("/work/running/complete", "{\"node_id\": \"w\"}").expect(200);
             client.delete("/kv/kept").expect(200);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMajorityOfNewPodsGetsALeaderWithoutAPerson(@TempDir Path root) {
+        var environment = new HashMap<>(AgentCluster.THREE_VOTERS);
+        environment.put(STORAGE, "refused");
+        try (AgentCluster cluster = new AgentCluster(root, 3, environment).start()) {
+            cluster.awaitRaft(cluster.agents());
+            long epoch = cluster.awaitLeader().getLong("epoch");
+            AgentProcess follower = cluster.agents().stream()
+                    .filter(agent -> !agent.get("/leader").orElseThrow().getBoolean("is_self"))
+                    .findFirst()
+                    .orElseThrow();
+            List<AgentProcess> lost = cluster.agents().stream()
+                    .filter(agent -> !agent.equals(follower))
+                    .toList();
+
+            lost.forEach(AgentProcess::kill);
+            lost.forEach(AgentProcess::loseDisk);
+            lost.forEach(AgentProcess::start);
+
+            cluster.awaitRaft(cluster.agents());
+            assertThat(cluster.awaitLeader().getLong("epoch")).isGreaterThan(epoch + 1_000);
+            assertThat(cluster.agents()).noneMatch(agent -> agent.output().contains("Data loss"));
         }
     }
 

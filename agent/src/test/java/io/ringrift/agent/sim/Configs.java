@@ -104,14 +104,18 @@ public record Configs(
 
     /** What is known of the replicated state apart from the disks. */
     public Configs known(KnownState state) {
-        return with(raft.profile(), state);
+        return with(raft.profile(), state, raft.storage());
     }
 
     public Configs profile(RaftProfile profile) {
-        return with(profile, raft.known());
+        return with(profile, raft.known(), raft.storage());
     }
 
-    private Configs with(RaftProfile profile, KnownState state) {
+    public Configs storage(StateStorage storage) {
+        return with(raft.profile(), raft.known(), storage);
+    }
+
+    private Configs with(RaftProfile profile, KnownState state, StateStorage storage) {
         Raft other = new Raft(
                 raft.enabled(),
                 raft.voters(),
@@ -120,7 +124,7 @@ public record Configs(
                 state,
                 false,
                 Optional.empty(),
-                StateStorage.ANY);
+                storage);
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 

@@ -41,7 +41,8 @@ final class LastingFaults {
         documents = new Document[size];
         simulation.settings = (node, config) -> Stages.at(documents[node.index].stage(), config)
                 .generation(documents[node.index].generation())
-                .known(new KnownState(Optional.empty(), Optional.empty(), documents[node.index].fenceFloor()));
+                .known(new KnownState(
+                        Optional.empty(), Optional.empty(), Optional.empty(), documents[node.index].fenceFloor()));
         simulation.check = node -> {
             safety.check(node);
             highestActed = Math.max(highestActed, node.acts());

@@ -153,6 +153,11 @@ final class RaftRounds {
         }
         boolean wins = group.isQuorum(votes);
         if (!wins && !forced) {
+            // Ratis forgets its leader when it asks for votes.
+            if (candidate.leader.isPresent()) {
+                candidate.leader = Optional.empty();
+                news.accept(candidate);
+            }
             return;
         }
         follow(candidate, term, Optional.empty());

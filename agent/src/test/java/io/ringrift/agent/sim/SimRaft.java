@@ -108,7 +108,8 @@ final class SimRaft {
     }
 
     private static Optional<PeerDisk> disk(SimPeer host) {
-        return host.self.map(known -> new PeerDisk(known, host.incarnation, host.founders, host.end, host.origin));
+        return host.self.map(known ->
+                new PeerDisk(known, host.incarnation, host.founders, host.end, host.origin, host.end.isPresent()));
     }
 
     /** The epoch under which a node takes commands at this moment; 0 for none. */

@@ -153,6 +153,12 @@ public final class Keys {
             Values.LOST_STATE,
             "none",
             "The group whose state was lost, and when. The operator sets it until the loss is acknowledged.");
+    public static final Key<String> RAFT_STATE_REQUIRED = Key.live(
+            "RINGRIFT_RAFT_STATE_REQUIRED",
+            Values.GROUP,
+            "none",
+            "The Raft group whose state clients rely on. Any other group refuses requests until a backup is restored."
+                    + " The operator sets it, and removes it when a loss is acknowledged.");
     public static final Key<Boolean> RAFT_RESTORE_FIRST = Key.live(
             "RINGRIFT_RAFT_RESTORE_FIRST",
             Values.BOOLEAN,
@@ -162,8 +168,8 @@ public final class Keys {
             "RINGRIFT_STATE_STORAGE",
             Values.oneOf(StateStorage.class),
             "any",
-            "Where new keys, work and locks may be stored: in any data directory, only on a volume, or nowhere."
-                    + " The operator sets it.");
+            "Where new keys, work and locks may be stored: in any data directory, in any and with their loss"
+                    + " accepted, only on a volume, or nowhere. The operator sets it.");
     public static final Key<String> RAFT_DISKS_OF = Key.fixed(
             "RINGRIFT_RAFT_DISKS_OF",
             Values.NAME_OF_CLUSTER,
@@ -290,6 +296,7 @@ public final class Keys {
             FENCE_FLOOR,
             RAFT_STATE_GROUP,
             RAFT_STATE_LOST,
+            RAFT_STATE_REQUIRED,
             RAFT_RESTORE_FIRST,
             STATE_STORAGE,
             RAFT_DISKS_OF,

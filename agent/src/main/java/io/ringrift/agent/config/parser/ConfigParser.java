@@ -63,6 +63,7 @@ final class ConfigParser {
                 new KnownState(
                         settings.get(Keys.RAFT_STATE_GROUP),
                         settings.get(Keys.RAFT_STATE_LOST),
+                        settings.get(Keys.RAFT_STATE_REQUIRED),
                         settings.value(Keys.FENCE_FLOOR)),
                 settings.value(Keys.RAFT_RESTORE_FIRST),
                 fixed.disksOf(),

@@ -19,6 +19,11 @@ public final class EpochSkips {
                 || (later - 1) / Evidence.GENERATION_STEP > (earlier - 1) / Evidence.GENERATION_STEP;
     }
 
+    /** Whether a leader of Raft's had this epoch. The floor that a node without a disk assumes is even too. */
+    public static boolean wasLedByRaft(long epoch) {
+        return Epochs.isOfRaft(epoch) && epoch % Evidence.GENERATION_STEP != 0;
+    }
+
     void generation(long generation) {
         generationFloor = Evidence.floor(generation);
     }
@@ -50,8 +55,7 @@ public final class EpochSkips {
 
     /** The first leader that Bully elects after one of Raft's cannot know how far the voters have come. */
     long forBullyElection(long known) {
-        // The floor that a node without a disk assumes is even too.
-        if (Epochs.isOfRaft(known) && known % Evidence.GENERATION_STEP != 0) {
+        if (wasLedByRaft(known)) {
             return pastLostVoters(known);
         }
         // A claim that failed may have hidden Raft's epoch behind an odd one.

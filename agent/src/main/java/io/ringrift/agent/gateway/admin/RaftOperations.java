@@ -6,6 +6,7 @@ import io.ringrift.agent.gateway.LeaderWaitTimeout;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
 import io.ringrift.agent.gateway.api.RaftApi;
 import io.ringrift.agent.gateway.api.StateApi;
+import io.ringrift.agent.gateway.restore.LossGate;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.gateway.restore.Restorer;
 import io.ringrift.agent.gateway.restore.Retries;
@@ -130,6 +131,11 @@ public final class RaftOperations implements RaftApi {
 
     /** On a worker's threads: there may be much to compress. */
     private Future<StreamedBody> dump() {
+        Optional<String> lost = new LossGate(view, log).problem();
+        if (lost.isPresent()) {
+            // An empty backup could replace a good one.
+            return Future.failedFuture(new ApiException(ErrorCode.OVERLOADED, lost.get()));
+        }
         return vertx.executeBlocking(() -> log.readLocal(ReplicatedState::backup))
                 .<StreamedBody>map(backup -> () -> vertx.executeBlocking(() -> Buffer.buffer(backup.next())))
                 .recover(failure -> Future.failedFuture(noQuorum(failure.getMessage())));

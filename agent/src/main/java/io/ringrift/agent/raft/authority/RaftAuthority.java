@@ -104,7 +104,7 @@ public final class RaftAuthority {
                 : needsHigherEpoch(reign.get(), report)) {
             long known = Math.max(report.epoch(), bully.highestKnown());
             long epoch = Epochs.nextOfRaft(
-                    followsOnALostGroup(report)
+                    followsOnALostGroup(report) || (report.epoch() == 0 && EpochSkips.wasLedByRaft(known))
                             ? bully.skips().pastLostVoters(known)
                             : bully.skips().forAnyLeader(known));
             reign = Optional.of(new Reign(report.term(), epoch, now, false));

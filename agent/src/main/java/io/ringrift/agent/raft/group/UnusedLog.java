@@ -9,12 +9,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Decides whether this node sets aside its log of a group that never stored anything. While Bully leads, nothing protects
- * the pods of such a group, so it can lose most of its disks without a fault. Once no log is left, {@link
+ * Decides whether this node sets aside its log of a group that never stored anything. Such a group
+ * often has no volumes, so it loses most of its disks with its pods. Once no log is left, {@link
  * LostGroupDetector} lets the voters found another group.
  *
  * <p>This log alone proves nothing, because it may lag. So the configuration must know no state either, no other member
- * may report a loss, and Raft must not have led since the mode was bully. Pure, and not thread-safe.
+ * may report a loss, and no write can have been missed that was promised to last: either Raft has not led since the
+ * mode was bully, or the cluster has no volumes by design. Pure, and not thread-safe.
  */
 public final class UnusedLog {
     /** A node that was cut off gets the present configuration within this time, and the other logs' peers start. */
@@ -77,7 +78,7 @@ public final class UnusedLog {
     private boolean mayBeUnused(AgentConfig.Raft config, RaftReport report, Map<String, VoterStatus> heard) {
         boolean hasLog = !report.logEmpty()
                 && report.disk().map(PeerDisk::incarnation).orElse(0L) == config.recoveryGeneration() + 1;
-        return idleSinceBully
+        return (idleSinceBully || config.storage().promisesNoDurability())
                 && config.enabled()
                 && config.known().group().isEmpty()
                 && hasLog

@@ -47,6 +47,7 @@ class KeyReferenceTest {
                 Keys.RAFT_VOTERS,
                 Keys.RAFT_STATE_GROUP,
                 Keys.RAFT_STATE_LOST,
+                Keys.RAFT_STATE_REQUIRED,
                 Keys.DATA_DIR,
                 Keys.OUTSIDE_PORT,
                 Keys.LIMITED_TOKENS,
