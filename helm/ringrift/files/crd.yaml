@@ -4996,6 +4996,10 @@ spec:
                   heldSince:
                     description: "When the group was first seen to hold data."
                     type: "string"
+                  inherited:
+                    description: "True while the group is known only from a deleted\
+                      \ resource of the same name."
+                    type: "boolean"
                   lost:
                     description: "The last loss of replicated state, until it is acknowledged."
                     properties:
@@ -5279,7 +5283,7 @@ spec:
                     type: "string"
                   rollout:
                     description: "Complete, Moving, NotReady, Soaking, Verifying,\
-                      \ Paused, Waiting or Failed."
+                      \ Paused, Waiting, Failed or DataLoss."
                     type: "string"
                   stage:
                     description: "The current stage, followed by -> and spec.stage\

@@ -255,9 +255,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
   resources: [pods/eviction]
   verbs: [create]
 # A pod gets whatever volume claim has the right name: others' are looked for before there is one. Its own get spec.commonMetadata.
+# The watch shows claims that are deleted while their pods run.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [list, patch]
+  verbs: [list, watch, patch]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]

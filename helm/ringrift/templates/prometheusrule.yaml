@@ -126,7 +126,7 @@ spec:
             severity: critical
           annotations:
             summary: {{ printf "Replicated state of %s is lost." $cluster | quote }}
-            description: {{ printf "%s has lost a majority of its Raft disks, or lost all of them and started with a new state. See the condition DataLoss for recovery steps: %s" $cluster $look | quote }}
+            description: {{ printf "%s has lost most or all of its Raft disks, and may refuse requests until you act. See the condition DataLoss for recovery steps: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "replicated-state-is-lost") }}
         - alert: RingRiftVoterDown
           expr: |-

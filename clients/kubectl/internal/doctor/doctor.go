@@ -551,6 +551,10 @@ func (e *examination) disks() {
 		e.findings = append(e.findings, finding)
 		return
 	}
+	if finding, found := deletedClaims(e.resource); found {
+		e.findings = append(e.findings, finding)
+		return
+	}
 	if e.resource.Spec.WorkloadRef != nil {
 		e.stateVolume()
 		return

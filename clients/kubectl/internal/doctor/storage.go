@@ -27,6 +27,15 @@ func withoutVolumes(r *cluster.Resource) (Finding, bool) {
 	return finding, true
 }
 
+// deletedClaims reports the volumes that end with their pods. It is false if there are none.
+func deletedClaims(r *cluster.Resource) (Finding, bool) {
+	durable := r.Condition("DataDurable")
+	if durable == nil || durable.Reason != "ClaimsDeleted" {
+		return Finding{}, false
+	}
+	return Finding{Stage: 3, Level: Trouble, Subject: "disks", Words: durable.Message}, true
+}
+
 // storesNothing says whether the cluster has neither a state nor a place for one.
 func storesNothing(r *cluster.Resource) bool {
 	durable := r.Condition("DataDurable")

@@ -56,6 +56,7 @@ class AutomaticRestoreIT {
                                 ring.condition("DataLoss").path("message").asText())
                         .contains("Restored kept/")
                         .doesNotContain("Restore a backup"));
+        ring.acknowledgeLoss();
     }
 
     @Test
@@ -64,7 +65,8 @@ class AutomaticRestoreIT {
         ring.kubectl("delete", "rrc", "kept", "--cascade=foreground").ok();
         ring.kubectl("delete", "pvc", "-l", MEMBERS).ok();
         // Without volumes the operator sees the loss while Raft is off.
-        ring.apply(SPEC.replace("storage: {size: 256Mi}, ", "")).ok();
+        ring.apply(SPEC.replace("storage: {size: 256Mi}", "ephemeralState: true"))
+                .ok();
         awaitRestore("Restored kept/");
 
         ring.walkTo(0);
@@ -86,13 +88,9 @@ class AutomaticRestoreIT {
                         .asText()
                         .equals("True"));
         String restored = ring.status().at("/backup/lastRestore").asText();
-        String lost = ring.status().at("/replicatedState/lost/since").asText();
         ring.kubectl("delete", "pods", "-l", MEMBERS, "--wait=false").ok();
         patiently("the loss, at stage 0")
-                .until(() -> !ring.status()
-                        .at("/replicatedState/lost/since")
-                        .asText(lost)
-                        .equals(lost));
+                .until(() -> ring.status().at("/replicatedState/heldSince").isMissingNode());
 
         ring.walkTo(4);
         patiently("another restore")

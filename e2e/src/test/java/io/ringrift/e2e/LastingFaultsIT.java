@@ -62,9 +62,10 @@ class LastingFaultsIT {
         assertThat(kubernetes.plugin("doctor", "ring", "-n", NAMESPACE).out()).contains("app-0", "full");
 
         restoreVolumes();
+        ring.edit(4);
+        ring.acknowledgeLoss();
         ring.walkTo(4);
         awaitReport("the return to stage 4", acceptedEpoch);
-        awaitCondition("DataLoss", "True");
         long raisedToken = takeLock();
         assertThat(raisedToken).isGreaterThan(token);
 

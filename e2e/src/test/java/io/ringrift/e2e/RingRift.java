@@ -123,6 +123,18 @@ final class RingRift implements AutoCloseable {
         });
     }
 
+    /** Waits for a loss of replicated state, which degrades the cluster, and acknowledges it. */
+    void acknowledgeLoss() {
+        await("the loss")
+                .atMost(WALK)
+                .until(() -> status().at("/summary/rollout").asText().equals("DataLoss"));
+        String since = status().at("/replicatedState/lost/since").asText();
+        kubectl("annotate", "--overwrite", "rrc", name, "ringrift.io/data-loss-acknowledged=" + since)
+                .ok();
+        await().atMost(PATIENCE)
+                .until(() -> condition("DataLoss").path("status").asText().equals("False"));
+    }
+
     /** Waits until an operator has looked after the cluster: it restores a Service that this deletes. */
     void awaitReconciliation() {
         kubectl("delete", "service", name).ok();

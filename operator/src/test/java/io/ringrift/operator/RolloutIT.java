@@ -227,10 +227,18 @@ class RolloutIT {
                     .atMost(PATIENCE)
                     .until(() -> cluster.events("DataLoss").size() == 1);
 
+            cluster.awaitStatus(
+                    "the row", status -> "DataLoss".equals(status.summary().rollout()));
+            assertThat(cluster.condition("Degraded").getReason()).isEqualTo("DataLoss");
+            assertThat(cluster.status().conditions())
+                    .noneMatch(condition -> condition.getType().equals("Stalled"));
+            awaitKey(cluster, "RINGRIFT_RAFT_STATE_REQUIRED", group::equals);
+
             String since = cluster.status().replicatedState().lost().since();
             cluster.annotate("ringrift.io/data-loss-acknowledged", since);
             cluster.awaitCondition("DataLoss", "False");
             awaitKey(cluster, "RINGRIFT_RAFT_STATE_LOST", Objects::isNull);
+            awaitKey(cluster, "RINGRIFT_RAFT_STATE_REQUIRED", Objects::isNull);
             await("the event of the end")
                     .atMost(PATIENCE)
                     .until(() -> cluster.events("DataLossAcknowledged").size() == 1);
@@ -306,6 +314,14 @@ class RolloutIT {
             assertThat(cluster.status().rollout().generation())
                     .as("so that agents without memory count from above that epoch")
                     .isGreaterThanOrEqualTo(2);
+
+            assertThat(cluster.nodes.mounted()).doesNotContainKey("RINGRIFT_RAFT_STATE_REQUIRED");
+            cluster.nodes.agents().forEach(agent -> agent.loseState(GROUP));
+            cluster.awaitEvent("StateEnded", "empty state");
+            assertThat(cluster.awaitCondition("DataLoss", "False")
+                            .replicatedState()
+                            .lost())
+                    .isNull();
         }
     }
 

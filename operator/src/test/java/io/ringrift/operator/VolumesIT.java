@@ -141,6 +141,27 @@ class VolumesIT {
         }
     }
 
+    @Test
+    void aClaimThatIsBeingDeletedIsNoVolume() {
+        try (var cluster = cluster("doomed", "{stage: 0, replicas: 1, storage: {size: 1Gi}}")) {
+            await().atMost(PATIENCE).until(() -> pod("doomed-0") != null);
+            cluster.pod("doomed-0").subresource("status").patch(MERGE, """
+                    {"status": {"containerStatuses": [{"name": "ringrift-agent", "state": {"running": {}},
+                     "image": "agent", "imageID": "", "ready": false, "restartCount": 0}]}}
+                    """);
+            cluster.awaitCondition("DataDurable", "True");
+            var claim = api.client().resource(claim("ringrift-data-doomed-0"));
+
+            // Kubernetes protects a claim only for a pod that has a node.
+            claim.patch(MERGE, "{\"metadata\": {\"finalizers\": [\"example.com/in-use\"]}}");
+            claim.delete();
+
+            cluster.awaitMessage("DataDurable", "ringrift-data-doomed-0", "one of these pods at a time");
+            assertThat(cluster.condition("DataDurable").getStatus()).isEqualTo("False");
+            assertThat(cluster.condition("Degraded").getReason()).isEqualTo("ClaimsDeleted");
+        }
+    }
+
     private static TestCluster cluster(String name, String spec) {
         return new TestCluster(api.client(), namespace, name).create(spec);
     }

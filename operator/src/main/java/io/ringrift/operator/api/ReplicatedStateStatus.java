@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Optional;
 
 /**
  * What the operator remembers of the replicated state, so that its loss is known though every disk of its group is gone. Any component may
@@ -35,12 +36,15 @@ public record ReplicatedStateStatus(
         LostState lost,
 
         @JsonPropertyDescription("How far the log had come at least. A later leader with less reveals restored disks.")
-        LogPosition position)
+        LogPosition position,
+
+        @JsonPropertyDescription("True while the group is known only from a deleted resource of the same name.")
+        Boolean inherited)
         implements ReplicatedStateStatusBuilder.With {
 
     public ReplicatedStateStatus(
             String group, Long entries, String heldSince, Integer recoveryGeneration, LostState lost) {
-        this(group, entries, heldSince, recoveryGeneration, lost, null);
+        this(group, entries, heldSince, recoveryGeneration, lost, null, null);
     }
 
     /** The record of a cluster whose state is gone, and whose loss needs no more attention. */
@@ -56,6 +60,13 @@ public record ReplicatedStateStatus(
     /** Whether anything was stored, and is not known to be lost. The status may be null. */
     public static boolean isHeld(ReplicatedStateStatus status) {
         return status != null && status.heldSince != null;
+    }
+
+    /** The group whose state clients rely on. A resource that was created anew may have new disks on purpose. */
+    public Optional<String> requiredGroup() {
+        return Optional.ofNullable(group)
+                .or(() -> Optional.ofNullable(lost).map(LostState::group))
+                .filter(_ -> !Boolean.TRUE.equals(inherited));
     }
 
     /** Whether that Raft group is known to hold state, or to have lost it. */

@@ -120,6 +120,11 @@ public record RingRiftClusterStatus(
         return ReplicatedStateStatus.isHeld(replicatedState);
     }
 
+    /** Whether the state is lost, and neither a restore nor an acknowledgement has followed. */
+    public boolean lacksLostState() {
+        return replicatedState != null && replicatedState.lost() != null && !holdsState();
+    }
+
     /** Whether this resource has run the queue that holds state, and has not only inherited the memory of it. */
     public boolean hasUsedQueue() {
         if (!holdsState() || stage == null || rollout == null) {

@@ -28,7 +28,7 @@ public record Summary(
         @JsonPropertyDescription("On, Off, or Suspended if it is off and something waits for it.")
         String queue,
 
-        @JsonPropertyDescription("Complete, Moving, NotReady, Soaking, Verifying, Paused, Waiting or Failed.")
+        @JsonPropertyDescription("Complete, Moving, NotReady, Soaking, Verifying, Paused, Waiting, Failed or DataLoss.")
         String rollout)
         implements SummaryBuilder.With {
     public static final Summary EMPTY = SummaryBuilder.builder().build();

@@ -140,6 +140,11 @@ public record ClusterModel(
         return spec.acceptsLoss();
     }
 
+    /** Whether a loss of the state stops its use, and is shown until somebody acknowledges it. */
+    public boolean guardsState() {
+        return !local && !ephemeralState();
+    }
+
     /** Whether the cluster may store keys, work and locks. */
     public boolean storesState() {
         return spec.persistsState() || storesAnywhere();

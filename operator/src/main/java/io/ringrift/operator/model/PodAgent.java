@@ -36,6 +36,15 @@ public final class PodAgent {
                         .anyMatch(volume -> DATA_VOLUME.equals(volume.getName()) && volume.getEmptyDir() != null);
     }
 
+    /** The claim that holds Raft's log; empty if that is on another kind of volume. */
+    public static Optional<String> dataClaim(PodSpec pod) {
+        String name = stateMount(pod).map(VolumeMount::getName).orElse(DATA_VOLUME);
+        return pod.getVolumes().stream()
+                .filter(volume -> name.equals(volume.getName()) && volume.getPersistentVolumeClaim() != null)
+                .map(volume -> volume.getPersistentVolumeClaim().getClaimName())
+                .findFirst();
+    }
+
     /** The agent's mount of an adopted workload's volume; empty if it uses a volume of its own. */
     public static Optional<VolumeMount> stateMount(PodSpec pod) {
         return in(pod).stream()

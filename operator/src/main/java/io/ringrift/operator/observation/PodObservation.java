@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * @param limitedAgent empty unless its agent runs, and has a CPU limit
  * @param proxy what a service mesh has put into it
  * @param pinningClaims its claims, while the scheduler says that a volume keeps it from some nodes
+ * @param deletedClaim the claim with its Raft log, if that is deleted as soon as the pod ends
  */
 @RecordBuilder
 public record PodObservation(
@@ -65,7 +66,8 @@ public record PodObservation(
         Optional<LimitedAgent> limitedAgent,
         Optional<Mesh.Proxy> proxy,
         WorkloadState workload,
-        List<String> pinningClaims)
+        List<String> pinningClaims,
+        Optional<String> deletedClaim)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -108,7 +110,13 @@ public record PodObservation(
                 LimitedAgent.of(pod),
                 Mesh.proxy(annotations),
                 WorkloadState.of(pod),
-                VolumeAffinity.claims(pod));
+                VolumeAffinity.claims(pod),
+                Optional.empty());
+    }
+
+    /** A claim that is being deleted ends with its pod, as an emptyDir does. */
+    public PodObservation losingClaim(String claim) {
+        return withDeletedClaim(Optional.of(claim)).withDataInEmptyDir(true);
     }
 
     /**

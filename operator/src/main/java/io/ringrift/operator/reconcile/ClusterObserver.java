@@ -29,6 +29,7 @@ import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.LimitedTokens;
+import io.ringrift.operator.storage.io.DeletedClaims;
 import io.ringrift.operator.suspension.io.VoterPoll;
 import io.ringrift.operator.validation.AcceptedSpec;
 import io.ringrift.operator.work.io.QueueWatcher;
@@ -97,7 +98,7 @@ final class ClusterObserver {
                 .withPolicies(new StoredPolicies(context.eventSourceRetriever()).around(cluster, context.getClient()));
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
-        ClusterObservation seen = PinnedImage.explain(members(model, pods), model, defaultAgentImage);
+        ClusterObservation seen = PinnedImage.explain(members(model, pods, context), model, defaultAgentImage);
         boolean noPodsExpected = model.stopped()
                 || (cluster.knownStatus().hasPlannedDowntime()
                         && workload.filter(ForeignWorkload::isScaledToZero).isPresent());
@@ -197,11 +198,11 @@ final class ClusterObserver {
 
     /** Pods and replies of members; what others have of both is none of this cluster's. */
     ClusterObservation members(ClusterModel model, Context<RingRiftCluster> context) {
-        return members(model, pods(context));
+        return members(model, pods(context), context);
     }
 
     /** The same of pods that were just read. */
-    ClusterObservation members(ClusterModel model, List<Pod> live) {
+    ClusterObservation members(ClusterModel model, List<Pod> live, Context<RingRiftCluster> context) {
         Map<String, AgentReply> replies = agents.repliesFrom(
                 id(model), live.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()));
         Set<String> members = Set.copyOf(model.members());
@@ -214,6 +215,13 @@ final class ClusterObserver {
                                 pod,
                                 model.spec(),
                                 replies.get(pod.getMetadata().getName()) instanceof AgentReply.Reported)));
+        var claims = new DeletedClaims(context.eventSourceRetriever());
+        for (Pod pod : live) {
+            claims.of(pod)
+                    .ifPresent(claim -> pods.computeIfPresent(
+                            pod.getMetadata().getName(),
+                            (_, seen) -> seen.agentRan() ? seen.losingClaim(claim) : seen));
+        }
         Map<String, AgentReply> ofMembers = new HashMap<>(replies);
         ofMembers.keySet().retainAll(pods.keySet());
         ofMembers.forEach((member, reply) -> {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -25,6 +26,7 @@ import io.ringrift.operator.kube.PackedStore;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.storage.io.DeletedClaims;
 import io.ringrift.operator.workload.PodIsolation;
 import io.ringrift.operator.workload.TemplateAdditions;
 import io.ringrift.operator.workload.io.StoredPolicies;
@@ -75,6 +77,7 @@ final class ClusterSources {
                         sources.add(informer(kind, kind == StatefulSet.class ? Labels.CLUSTER : OURS, context)));
         sources.add(budgets(context));
         sources.add(policies(context));
+        sources.add(claims(context));
         sources.add(pods(context, changedPods));
         return sources;
     }
@@ -148,6 +151,18 @@ final class ClusterSources {
                 context);
         StoredPolicies.index(source);
         return source;
+    }
+
+    /** Only the deletion of a claim is news. */
+    private static EventSource<PersistentVolumeClaim, RingRiftCluster> claims(
+            EventSourceContext<RingRiftCluster> context) {
+        return new InformerEventSource<>(
+                packed(PersistentVolumeClaim.class, context, DeletedClaims::needed)
+                        .withSecondaryToPrimaryMapper(
+                                claim -> claim.isMarkedForDeletion() ? neighbours(claim, context) : Set.of())
+                        .withNamespacesInheritedFromController()
+                        .build(),
+                context);
     }
 
     private static Set<ResourceID> neighbours(HasMetadata object, EventSourceContext<RingRiftCluster> context) {

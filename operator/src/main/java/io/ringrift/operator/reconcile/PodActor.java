@@ -59,7 +59,7 @@ record PodActor(
         ClusterModel model = observed.model();
         List<Pod> pods = ClusterObserver.pods(context);
         PodPatch.Plan patches = PodPatch.plan(
-                observer.members(model, pods),
+                observer.members(model, pods, context),
                 observed.leaderless(),
                 plan.assignment(),
                 Instant.parse(plan.status().rollout().since()),

@@ -75,7 +75,8 @@ final class Resumer {
                 configMap.filter(found -> !Ownership.isOurs(model, found)).isPresent();
         List<Pod> pods = ClusterObserver.pods(context);
         boolean asked = observer.isComplete(model);
-        ClusterObservation seen = observer.members(model, notOurs || areDoomed(model, pods) ? List.of() : pods);
+        ClusterObservation seen =
+                observer.members(model, notOurs || areDoomed(model, pods) ? List.of() : pods, context);
         Instant now = clock.instant();
         if (!asked
                 && seen.pods().values().stream().anyMatch(pod -> pod.address().isPresent())) {

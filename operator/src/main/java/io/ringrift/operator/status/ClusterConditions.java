@@ -103,8 +103,10 @@ final class ClusterConditions {
                 .ifPresent(words -> troubles.add(new Reason(ForeignDisks.REASON, words)));
         DurabilityCondition.unwritable(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason("VolumeNotWritable", words)));
-        DataLossCondition.majorityGone(facts.cluster(), seen)
+        DataLossCondition.describe(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason("DataLoss", words)));
+        DurabilityCondition.deletedClaims(seen)
+                .ifPresent(words -> troubles.add(new Reason(DurabilityCondition.CLAIMS_DELETED, words)));
         DisksCondition.full(seen).ifPresent(words -> troubles.add(new Reason("DisksFull", words)));
         VotersCondition.lasting(conditions, seen)
                 .filter(any -> !facts.isScaledToZero())

@@ -46,8 +46,13 @@ public record ClusterHealth(
         Pods judged = pods == Pods.BLOCKED && lowersStage() ? Pods.HELD : pods;
         Health health = Health.of(status, judged, outages(obstacles, volumes), now);
         Optional<String> failure = stageFailure();
-        if (failure.isEmpty() || health.state() == State.FAILED) {
+        if (health.state() == State.FAILED) {
             return health;
+        }
+        if (failure.isEmpty()) {
+            return StatusReport.is(status.conditions(), DataLossCondition.TYPE)
+                    ? new Health(health.state(), health.reason(), health.message(), State.DATA_LOSS)
+                    : health;
         }
         return failedAt()
                         .filter(time -> isRecent(time) && !adoptedChangedAfter(time))

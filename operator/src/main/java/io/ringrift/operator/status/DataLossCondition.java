@@ -29,12 +29,17 @@ final class DataLossCondition {
 
     private DataLossCondition() {}
 
-    /** A cluster that has lost all disks has gone on without them: nothing is wrong with it now, so this makes it no trouble. */
     static void put(Conditions conditions, RingRiftCluster cluster, ClusterObservation seen) {
         majorityGone(cluster, seen)
                 .ifPresentOrElse(
                         words -> conditions.put(TYPE, true, MAJORITY_GONE, words),
                         () -> noMajorityGone(conditions, cluster, seen));
+    }
+
+    /** The loss that waits for a person, with the ways out. */
+    static Optional<String> describe(RingRiftCluster cluster, ClusterObservation seen) {
+        RingRiftClusterStatus status = cluster.knownStatus();
+        return majorityGone(cluster, seen).or(() -> describe(cluster, status.backup(), status.replicatedState()));
     }
 
     private static void noMajorityGone(Conditions conditions, RingRiftCluster cluster, ClusterObservation seen) {
@@ -47,7 +52,7 @@ final class DataLossCondition {
                     "A majority of the Raft disks was lost, and the replicated state was recovered from "
                             + seen.recovered().get() + ": later writes are lost.");
         } else {
-            put(conditions, cluster, lost);
+            put(conditions, cluster, cluster.knownStatus().replicatedState());
         }
     }
 
@@ -63,14 +68,13 @@ final class DataLossCondition {
         }
         var conditions = new Conditions(previous, cluster.getMetadata().getGeneration(), now);
         previous.forEach(condition -> conditions.keep(condition.getType()));
-        put(conditions, cluster, lost);
+        put(conditions, cluster, state);
         return conditions.list();
     }
 
     /** The conditions of that status, with a loss described by the restore that the same status shows. */
     static List<Condition> withRestore(RingRiftCluster cluster, RingRiftClusterStatus status) {
-        return lostState(status.replicatedState())
-                .map(lost -> lostStateSentence(cluster, status.backup(), lost))
+        return describe(cluster, status.backup(), status.replicatedState())
                 .map(message -> status.conditions().stream()
                         .map(condition -> STATE_IS_NEW.equals(condition.getReason())
                                 ? condition.edit().withMessage(message).build()
@@ -106,48 +110,53 @@ final class DataLossCondition {
                 .findFirst();
     }
 
-    private static void put(Conditions conditions, RingRiftCluster cluster, Optional<LostState> state) {
-        state.ifPresentOrElse(
-                lost -> conditions.put(
-                        TYPE,
-                        true,
-                        lost.partial() ? STATE_WENT_BACK : STATE_IS_NEW,
-                        lostStateSentence(cluster, cluster.knownStatus().backup(), lost)),
-                () -> conditions.put(
-                        TYPE, false, "NoneKnown", "No agent reports the loss of a majority of the Raft disks."));
+    private static void put(Conditions conditions, RingRiftCluster cluster, ReplicatedStateStatus state) {
+        describe(cluster, cluster.knownStatus().backup(), state)
+                .ifPresentOrElse(
+                        words -> conditions.put(
+                                TYPE, true, state.lost().partial() ? STATE_WENT_BACK : STATE_IS_NEW, words),
+                        () -> conditions.put(
+                                TYPE,
+                                false,
+                                "NoneKnown",
+                                "No agent reports the loss of a majority of the Raft disks."));
     }
 
     private static Optional<LostState> lostState(ReplicatedStateStatus state) {
         return Optional.ofNullable(state).map(ReplicatedStateStatus::lost);
     }
 
-    private static String successor(BackupSpec spec, BackupStatus backup, LostState lost) {
+    private static String successor(BackupSpec spec, BackupStatus backup, ReplicatedStateStatus state) {
         boolean restored = backup != null
                 && backup.lastRestore() != null
-                && Instant.parse(backup.lastRestore()).isAfter(Instant.parse(lost.since()));
+                && Instant.parse(backup.lastRestore())
+                        .isAfter(Instant.parse(state.lost().since()));
         if (restored) {
             return "spec.backup.restore has replaced it. " + backup.lastRestoreResult()
                     + " Repeat any later changes from your own records.";
         }
-        return spec != null && spec.restore() == RestorePolicy.IF_EMPTY
-                ? "spec.backup.restore brings back the newest backup unless the new state is in use; see the condition BackedUp."
-                : "the cluster started with a new state. Restore a backup, or replay the changes from"
-                        + " your own records.";
+        if (ReplicatedStateStatus.isHeld(state)) {
+            return "a restored or new state is in use. Repeat the missing changes from your own records.";
+        }
+        return "agents of 0.11.0 or later answer requests on keys, work and locks with 503. "
+                + (spec != null && spec.restore() == RestorePolicy.IF_EMPTY
+                        ? "spec.backup.restore brings back the newest backup; see the condition BackedUp."
+                        : "Restore a backup, or acknowledge the loss to continue with an empty state.");
     }
 
-    private static String lostStateSentence(RingRiftCluster cluster, BackupStatus backup, LostState lost) {
-        if (lost.partial()) {
-            return "The replicated state went back in time: at " + lost.since()
-                    + " Raft's log lacked entries that it had"
-                    + " committed, so the voters' disks are earlier copies. Later changes of keys and work are lost."
-                    + " Restore a newer backup, or repeat them from your own records. This is shown for an hour, or"
-                    + " until you run: " + acknowledgement(cluster, lost);
-        }
-        String group = lost.group() == null ? "" : " of Raft group " + lost.group();
-        return "The replicated state" + group + " is lost, because no disk had a copy at " + lost.since() + ": "
-                + successor(cluster.getSpec().backup(), backup, lost)
-                + " This is shown until the new state is an hour old, or until you run: "
-                + acknowledgement(cluster, lost);
+    private static Optional<String> describe(
+            RingRiftCluster cluster, BackupStatus backup, ReplicatedStateStatus state) {
+        return lostState(state).map(lost -> {
+            String group = lost.group() == null ? "" : " of Raft group " + lost.group();
+            String what = lost.partial()
+                    ? "The replicated state went back in time: at " + lost.since()
+                            + " Raft's log lacked entries that it had committed, so the voters' disks are earlier"
+                            + " copies. Later changes of keys and work are lost. Restore a newer backup, or repeat"
+                            + " them from your own records."
+                    : "The replicated state" + group + " is lost, because no disk had a copy at " + lost.since() + ": "
+                            + successor(cluster.getSpec().backup(), backup, state);
+            return what + " This is shown until you acknowledge it: " + acknowledgement(cluster, lost);
+        });
     }
 
     private static String acknowledgement(RingRiftCluster cluster, LostState lost) {

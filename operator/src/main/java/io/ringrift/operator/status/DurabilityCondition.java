@@ -13,9 +13,12 @@ import io.ringrift.operator.validation.StateVolumeValidator;
 import io.ringrift.operator.workload.StateVolume;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The condition that says if Raft's log outlives its pods. */
 public final class DurabilityCondition {
+    static final String CLAIMS_DELETED = "ClaimsDeleted";
+
     private static final String TYPE = ClusterConditions.DATA_DURABLE;
 
     private DurabilityCondition() {}
@@ -30,6 +33,7 @@ public final class DurabilityCondition {
                 ? StateVolumeValidator.problem(spec, invited.workload())
                 : Optional.empty();
         Optional<String> unwritable = unwritable(cluster, seen);
+        Optional<String> deleted = deletedClaims(seen);
         if (spec.acceptsLoss()) {
             conditions.put(
                     TYPE,
@@ -54,6 +58,8 @@ public final class DurabilityCondition {
             conditions.put(TYPE, false, "NoSuchVolume", missing.get() + ".");
         } else if (unwritable.isPresent()) {
             conditions.put(TYPE, false, "VolumeNotWritable", unwritable.get());
+        } else if (deleted.isPresent()) {
+            conditions.put(TYPE, false, CLAIMS_DELETED, deleted.get());
         } else if (!seen.isDurable(spec)) {
             conditions.put(TYPE, false, "AddingVolumes", adding(spec, seen));
         } else if (spec.storage() != null) {
@@ -93,6 +99,21 @@ public final class DurabilityCondition {
                 + ". Set spec.agent.securityContext.runAsUser to 0, or chown -R that directory to the agent's user and"
                 + " restart the StatefulSet. An fsGroup helps only if pods do not share the volume, and changes the"
                 + " group of all its files.");
+    }
+
+    /** Names the claims that end with their pods, and the way to new ones. */
+    static Optional<String> deletedClaims(ClusterObservation seen) {
+        List<String> claims = seen.members().stream()
+                .flatMap(member -> Stream.ofNullable(seen.pods().get(member)))
+                .flatMap(pod -> pod.deletedClaim().stream())
+                .toList();
+        if (claims.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("These PersistentVolumeClaims are being deleted, and end with their pods: "
+                + UnreachableMembers.names(claims) + ". Take a backup. Then, at stage 3 or 4 and with 3 or more voters,"
+                + " delete one of these pods at a time, and wait until the cluster is Ready again: the new pod gets a"
+                + " new claim, and a copy of the state from the others.");
     }
 
     static String place(RingRiftCluster cluster) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * {@code Stalled}, and for the column {@code ROLLOUT}. A deliberate wait is healthy, because it may outlast any timeout.
  * Pure.
  *
- * @param column differs from the state if a stage has failed, and no release is to blame
+ * @param column differs from the state if a stage has failed or data is lost, and no release is to blame
  */
 public record Health(State state, String reason, String message, State column) {
     private static final String RECONCILING = "Reconciling";
@@ -54,7 +54,9 @@ public record Health(State state, String reason, String message, State column) {
         WAITING("Waiting"),
         MOVING("Moving"),
         NOT_READY("NotReady"),
-        FAILED("Failed");
+        FAILED("Failed"),
+        /** Only a column, never a verdict on a release. */
+        DATA_LOSS("DataLoss");
 
         final String word;
 

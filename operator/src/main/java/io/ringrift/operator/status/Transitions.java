@@ -3,6 +3,7 @@ package io.ringrift.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.StopStatus;
@@ -11,6 +12,7 @@ import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.suspension.SuspensionMessages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -66,6 +68,7 @@ public final class Transitions {
                 .ifPresent(transitions::add);
         SuspensionMessages.event(before, after).ifPresent(transitions::add);
         dataLoss(before, after).ifPresent(transitions::add);
+        stateEnded(before, after).ifPresent(transitions::add);
         restored(before.backup(), after.backup()).ifPresent(transitions::add);
         changed(before, after, BackupCondition.TYPE, "BackupsFailing", "BackupsRecovered")
                 .ifPresent(transitions::add);
@@ -169,12 +172,28 @@ public final class Transitions {
                     .map(now -> new Transition(
                             is,
                             reason,
-                            over
-                                    ? "The loss of " + lostBefore.since()
-                                            + " was acknowledged, or the new state has been in use for an hour."
-                                    : now.getMessage()));
+                            over ? "The loss of " + lostBefore.since() + " was acknowledged." : now.getMessage()));
         }
         return Optional.empty();
+    }
+
+    /** A loss that needs no acknowledgement has no condition. A stop has an Event of its own. */
+    private static Optional<Transition> stateEnded(RingRiftClusterStatus before, RingRiftClusterStatus after) {
+        ReplicatedStateStatus was = before.replicatedState();
+        ReplicatedStateStatus is = after.replicatedState();
+        boolean ended = before.holdsState()
+                && is != null
+                && is.lost() == null
+                && !was.heldSince().equals(is.heldSince())
+                && Objects.equals(was.recoveryGeneration(), is.recoveryGeneration())
+                && !after.hasStopPhase(StopStatus.STOPPED);
+        return ended
+                ? Optional.of(
+                        new Transition(
+                                true,
+                                "StateEnded",
+                                "The former keys, work and locks are gone with their disks. The cluster continues with an empty state."))
+                : Optional.empty();
     }
 
     private static boolean isRecovered(RingRiftClusterStatus status) {

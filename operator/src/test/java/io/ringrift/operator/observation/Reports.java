@@ -132,7 +132,8 @@ public final class Reports {
                 Optional.empty(),
                 Optional.empty(),
                 new WorkloadState(true, ready, Optional.empty()),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** A pod that was deleted and has not ended yet. */

@@ -65,6 +65,8 @@ final class SimulatedCluster {
 
     long epoch = 7;
     Set<String> group = new TreeSet<>();
+
+    String groupId = GROUP;
     Optional<StatefulSet> workload = Optional.empty();
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     boolean written = true;
@@ -429,7 +431,7 @@ final class SimulatedCluster {
                         raftLeader().isPresent() && (runsPeer(member) ? votes && group.contains(member) : queueIsOn()))
                 .commitIndex(index)
                 .appliedIndex(index)
-                .group(Optional.of(GROUP).filter(any -> votes))
+                .group(Optional.of(groupId).filter(any -> votes))
                 .holdsState(votes && written)
                 .dataLost(votes
                         && raftLeader().isEmpty()

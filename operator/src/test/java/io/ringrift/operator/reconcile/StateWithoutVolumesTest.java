@@ -24,7 +24,7 @@ class StateWithoutVolumesTest {
             workloadRef: {name: demo}                   | refused
             storage: {size: 4Gi}                        | volume
             workloadRef: {name: demo, stateVolume: own} | volume
-            ephemeralState: true                        |
+            ephemeralState: true                        | ephemeral
             """)
     void theAgentsAreToldWhereTheyMayStore(String fields, String storage) {
         var model = Clusters.model("{stage: 4, " + fields + "}");

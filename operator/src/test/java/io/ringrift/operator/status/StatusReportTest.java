@@ -506,7 +506,7 @@ class StatusReportTest {
     }
 
     @Test
-    void replicatedStateThatWentWithAllDisksIsSaidWithTheDecisionAndIsNoTroubleNow() {
+    void replicatedStateThatWentWithAllDisksIsSaidWithTheDecisionAndDegradesTheCluster() {
         RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
         RingRiftClusterStatus first = lost(before, "1-0000000a", NOW);
         assertThat(condition(first, "DataLoss").getStatus()).isEqualTo("True");
@@ -518,7 +518,8 @@ class StatusReportTest {
 
         RingRiftClusterStatus after = report(cluster("{stage: 0}", first), allHealthy(), LATER);
         assertThat(condition(after, "DataLoss")).isEqualTo(condition(first, "DataLoss"));
-        assertThat(condition(after, "Degraded").getStatus()).isEqualTo("False");
+        assertThat(condition(after, "Degraded").getReason()).isEqualTo("DataLoss");
+        assertThat(condition(after, "Ready").getStatus()).isEqualTo("True");
         assertThat(Transitions.between(first, after)).isEmpty();
         assertThat(Transitions.between(after, lost(after, "1-0000000b", LATER)))
                 .as("once more")

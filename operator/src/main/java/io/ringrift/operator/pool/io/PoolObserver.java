@@ -19,6 +19,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.MemberStates;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.Admission;
@@ -194,7 +195,10 @@ final class PoolObserver {
             return new QueueObservation.Unreadable("it waits until a backup is restored");
         }
         try {
-            return ask(cluster, queue -> queue.load(workTypes, hasPods)).join();
+            // The agents refuse to count a lost queue. It has no work, and must not hold up a release of the pool.
+            boolean lost = cluster.knownStatus().lacksLostState();
+            return ask(cluster, queue -> lost ? queue.nodes(Demand.NONE) : queue.load(workTypes, hasPods))
+                    .join();
         } catch (CompletionException failure) {
             return new QueueObservation.Unreadable(failure.getCause().getMessage());
         }

@@ -67,7 +67,9 @@ public record FormerCluster(String uid, String deletedAt, Long epoch, Replicated
                         state == null
                                 ? null
                                 : state.withRecoveryGeneration(
-                                        next.getSpec().consensus().recoveryGeneration()))
+                                                next.getSpec().consensus().recoveryGeneration())
+                                        .withLost(null)
+                                        .withInherited(ReplicatedStateStatus.isHeld(state) ? true : null))
                 .build();
     }
 }

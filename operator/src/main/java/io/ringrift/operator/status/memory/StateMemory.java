@@ -5,7 +5,6 @@ import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.ClusterObservation;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,9 +13,6 @@ import java.util.Optional;
  * one by its id; agents that do not name it yet, by the length of its log, which never falls. Pure.
  */
 public final class StateMemory {
-    /** Whoever looks at the cluster has seen it by then, and a cluster that is stopped every night says so every morning. */
-    static final Duration SHOWN = Duration.ofHours(1);
-
     private StateMemory() {}
 
     /**
@@ -52,13 +48,14 @@ public final class StateMemory {
         boolean said = known.group() != null && seen.lostStates().contains(known.group());
         if (known.heldSince() != null
                 && (said || leader.filter(peer -> isAnother(known, peer)).isPresent())) {
+            LostState lost =
+                    Boolean.TRUE.equals(known.inherited()) ? null : new LostState(known.group(), now.toString());
             return held(
-                    new ReplicatedStateStatus(
-                            null, null, null, recoveryGeneration, new LostState(known.group(), now.toString())),
+                    ReplicatedStateStatus.empty(recoveryGeneration).withLost(lost),
                     said ? Optional.empty() : leader,
                     now);
         }
-        ReplicatedStateStatus next = over(held(known, leader, now), acknowledged, now);
+        ReplicatedStateStatus next = over(held(known, leader, now), acknowledged);
         return before == null && ReplicatedStateStatus.isBlank(next) ? null : next;
     }
 
@@ -99,18 +96,15 @@ public final class StateMemory {
                 .map(peer -> known.with()
                         .group(peer.group().orElse(known.group()))
                         .entries(peer.entries())
+                        .inherited(peer.group().isPresent() ? null : known.inherited())
                         .heldSince(known.heldSince() == null ? now.toString() : known.heldSince())
                         .build())
                 .orElse(known);
     }
 
-    private static ReplicatedStateStatus over(ReplicatedStateStatus known, Optional<String> acknowledged, Instant now) {
-        String shownSince =
-                known.lost() != null && known.lost().partial() ? known.lost().since() : known.heldSince();
+    private static ReplicatedStateStatus over(ReplicatedStateStatus known, Optional<String> acknowledged) {
         boolean seen = known.lost() != null
-                && (acknowledged.filter(known.lost().since()::equals).isPresent()
-                        || (shownSince != null
-                                && !Instant.parse(shownSince).plus(SHOWN).isAfter(now)));
+                && acknowledged.filter(known.lost().since()::equals).isPresent();
         return seen ? known.withLost(null) : known;
     }
 }

@@ -12,7 +12,9 @@ import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.Reports;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,22 +75,18 @@ class StateMemoryTest {
     }
 
     @Test
-    void aLossIsShownUntilItIsAcknowledgedOrTheNewStateIsAnHourOld() {
+    void aLossIsShownUntilItIsAcknowledged() {
         ReplicatedStateStatus empty = new ReplicatedStateStatus(null, null, null, 0, LOST);
-        Instant hour = NOW.plus(StateMemory.SHOWN);
+        Instant nextYear = NOW.plus(Duration.ofDays(365));
         assertThat(StateMemory.next(empty, 0, Optional.of(LOST.since()), Optional.empty(), NOBODY, LATER))
                 .isEqualTo(ReplicatedStateStatus.empty(0));
         assertThat(StateMemory.next(empty, 0, Optional.of(NOW.toString()), Optional.empty(), NOBODY, LATER))
                 .as("an earlier loss was acknowledged")
                 .isEqualTo(empty);
-        assertThat(StateMemory.next(empty, 0, Optional.empty(), Optional.empty(), NOBODY, hour.plusSeconds(100_000)))
-                .as("the new group holds nothing yet")
-                .isEqualTo(empty);
-        ReplicatedStateStatus written = HELD.withLost(LOST);
-        assertThat(StateMemory.next(written, 0, Optional.empty(), Optional.empty(), NOBODY, hour.minusMillis(1)))
-                .isEqualTo(written);
-        assertThat(StateMemory.next(written, 0, Optional.empty(), Optional.empty(), NOBODY, hour))
-                .isEqualTo(HELD);
+        for (var lost : List.of(empty, HELD.withLost(LOST), HELD.withLost(new LostState(null, LOST.since(), true)))) {
+            assertThat(StateMemory.next(lost, 0, Optional.empty(), Optional.empty(), NOBODY, nextYear))
+                    .isEqualTo(lost);
+        }
     }
 
     @Test
@@ -133,13 +131,12 @@ class StateMemoryTest {
     }
 
     @Test
-    void aStateThatWentBackIsShownForAnHourHoweverOldItIs() {
-        var old = HELD.withHeldSince(Instant.EPOCH.toString());
-        var wentBack = old.withLost(new LostState(null, LATER.toString(), true));
-        assertThat(next(wentBack, NOBODY)).isEqualTo(wentBack);
-        assertThat(StateMemory.next(
-                        wentBack, 0, Optional.empty(), Optional.empty(), NOBODY, LATER.plus(StateMemory.SHOWN)))
-                .isEqualTo(old);
+    void aResourceThatIsCreatedAnewMissesOnlyAGroupThatItHasSeenItself() {
+        ReplicatedStateStatus inherited = HELD.withInherited(true);
+        assertThat(inherited.requiredGroup()).isEmpty();
+        assertThat(next(inherited, waits(GROUP))).isEqualTo(ReplicatedStateStatus.empty(0));
+        assertThat(next(inherited, leads(NEXT, false, 2))).isEqualTo(ReplicatedStateStatus.empty(0));
+        assertThat(next(inherited, leads(GROUP, true, 64))).isEqualTo(HELD);
     }
 
     private static ReplicatedStateStatus next(ReplicatedStateStatus before, ClusterObservation seen) {
