@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -242,6 +243,21 @@ class PoolsIT {
 
         quota.delete();
         await().atMost(PATIENCE).until(() -> !images().contains("worker"));
+    }
+
+    @Tag("long")
+    @Test
+    void aLostStateHoldsUpNoReleaseOfAPool() {
+        cluster.nodes.agents().forEach(agent -> agent.holdState("1-0000000a"));
+        cluster.awaitStatus("the state", RingRiftClusterStatus::holdsState);
+        queue.mode(FakeQueue.Mode.LOST);
+        cluster.nodes.agents().forEach(agent -> agent.nameGroup("1-0000000b"));
+        cluster.awaitStatus("the row", status -> "DataLoss".equals(status.summary().rollout()));
+        cluster.awaitCondition("Ready", "True");
+
+        create("gpu", "cluster: demo, " + SCALING + TEMPLATE);
+
+        awaitReason("gpu", "Ready");
     }
 
     @Test

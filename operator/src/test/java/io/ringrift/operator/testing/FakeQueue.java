@@ -21,7 +21,9 @@ public final class FakeQueue {
         CURRENT,
         /** They know neither cordons nor {@code /members/work}. */
         OLDER_AGENTS,
-        NO_QUORUM
+        NO_QUORUM,
+        /** The state was lost, so only requests about members are answered. */
+        LOST
     }
 
     private final Map<String, Item> held = new TreeMap<>();
@@ -93,8 +95,9 @@ public final class FakeQueue {
         String[] path = request.path().split("/");
         if (mode == Mode.NO_QUORUM) {
             FakeAnswers.error(request, 503, "NO_QUORUM");
+        } else if (mode == Mode.LOST && path[1].equals("work")) {
+            FakeAnswers.error(request, 503, "OVERLOADED");
         } else if (request.path().equals("/work/stats")) {
-
             FakeAnswers.ok(request, stats());
         } else if (path[1].equals("work")) {
             FakeAnswers.ok(request, list(request.getParam("status")));
