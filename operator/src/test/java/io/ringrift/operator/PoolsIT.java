@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -19,6 +18,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.model.Labels;
@@ -252,7 +252,8 @@ class PoolsIT {
         cluster.awaitStatus("the state", RingRiftClusterStatus::holdsState);
         queue.mode(FakeQueue.Mode.LOST);
         cluster.nodes.agents().forEach(agent -> agent.nameGroup("1-0000000b"));
-        cluster.awaitStatus("the row", status -> "DataLoss".equals(status.summary().rollout()));
+        cluster.awaitStatus(
+                "the row", status -> "DataLoss".equals(status.summary().rollout()));
         cluster.awaitCondition("Ready", "True");
 
         create("gpu", "cluster: demo, " + SCALING + TEMPLATE);
