@@ -4928,7 +4928,8 @@ spec:
                       \ polling."
                     type: "boolean"
                   members:
-                    description: "The number of members that the agents know."
+                    description: "The number of members that the agents know, or that\
+                      \ there should be."
                     type: "integer"
                   mode:
                     description: "The membership mode of all agents. Absent while\
@@ -4937,6 +4938,28 @@ spec:
                   suspected:
                     description: "The number of SUSPECTED members."
                     type: "integer"
+                  unavailable:
+                    description: "Up to 20 members that are down or do not answer,\
+                      \ the leader and the voters first."
+                    items:
+                      properties:
+                        name:
+                          description: "The member's name."
+                          type: "string"
+                        reason:
+                          description: "What is known of the cause."
+                          type: "string"
+                        since:
+                          description: "When the operator noticed that the member\
+                            \ is unavailable."
+                          type: "string"
+                        state:
+                          description: "FAILED, SUSPECTED or LEFT, as the agents see\
+                            \ it. Otherwise UNREACHABLE, or ALIVE if its pod is ready\
+                            \ and only the operator gets no answer."
+                          type: "string"
+                      type: "object"
+                    type: "array"
                 type: "object"
               observedGeneration:
                 description: "The generation of the resource that this status describes."
@@ -5072,6 +5095,12 @@ spec:
                     description: "Digest of the spec whose change of stage failed.\
                       \ The operator tries again when the digest changes."
                     type: "string"
+                  failing:
+                    description: "The gates of waitingFor that fail. The others are\
+                      \ still pending."
+                    items:
+                      type: "string"
+                    type: "array"
                   failingSince:
                     description: "When a gate of the step started to fail."
                     type: "string"
@@ -5144,6 +5173,12 @@ spec:
                     type: "string"
                   nextVoters:
                     description: "The Raft voters after the current change of voters."
+                    items:
+                      type: "string"
+                    type: "array"
+                  passing:
+                    description: "The gates that were checked and pass. It omits those\
+                      \ that do not apply, or for which too few agents answer."
                     items:
                       type: "string"
                     type: "array"

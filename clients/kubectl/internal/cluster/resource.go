@@ -138,6 +138,8 @@ type Rollout struct {
 	Directive        string       `json:"directive"`
 	// WaitingFor has the gates that do not hold; Message says why. Empty where all do, and where the operator is of a version that does not tell.
 	WaitingFor []string `json:"waitingFor"`
+	// Passing has the gates that were checked and hold. Operators before 0.11.0 do not tell.
+	Passing []string `json:"passing,omitempty"`
 	// Settling is nil outside a change of stage, and with operators before 0.7.0.
 	Settling *bool `json:"settling,omitempty"`
 	// FormerStages are the higher stages that the cluster may return to without soaks.
@@ -184,11 +186,6 @@ type Condition struct {
 type History struct {
 	Stage    int         `json:"stage"`
 	Finished metav1.Time `json:"finished"`
-}
-
-// Gates are the questions that a step must answer, as the status names them.
-var Gates = []string{
-	"Acknowledged", "Modes", "NoFallback", "ViewsAgree", "OneLeader", "NoFalseFailure", "RaftAvailable", "VotersCaughtUp", "DataIntact",
 }
 
 // NeedsRaft says whether Raft decides at that stage.

@@ -43,7 +43,8 @@ const walking = `{
   "status": {
     "observedGeneration": 4, "phase": "Canary", "stage": 2, "lastGoodStage": 2,
     "rollout": {"direction": "Up", "from": 2, "to": 3, "step": 1, "message": "stage 3, prepare (step 1 of 2): Raft is not available on demo-1: TCP port 4321 cannot be bound",
-      "stepSince": "2026-01-02T11:58:00.123Z", "failingSince": "2026-01-02T11:59:48Z", "waitingFor": ["RaftAvailable"]},
+      "stepSince": "2026-01-02T11:58:00.123Z", "failingSince": "2026-01-02T11:59:48Z", "waitingFor": ["RaftAvailable"],
+      "passing": ["Acknowledged", "Modes", "NoFallback"]},
     "membership": {"alive": 3, "members": 3},
     "consensus": {"leader": "demo-2", "epoch": 7, "source": "bully", "voters": ["demo-0", "demo-1", "demo-2"]},
     "conditions": [
@@ -63,8 +64,7 @@ demo in namespace default: stage 2 -> 4, Canary
 │  │  ├─ ███░░░░░░░░░░░░░░░░░ this step for 1 min 59 s of 10 min
 │  │  ├─ a gate has been failing for 12 s
 │  │  ├─ … waiting for gates: RaftAvailable
-│  │  └─ ✓ gates passing: Acknowledged, Modes, NoFallback, ViewsAgree, OneLeader, NoFalseFailure,
-│  │       VotersCaughtUp, DataIntact
+│  │  └─ ✓ gates passing: Acknowledged, Modes, NoFallback
 │  ├─ ● 2  SWIM                Bully             running
 │  ├─ ○ 1  SWIM, else polling  Bully
 │  └─ ○ 0  polling             Bully

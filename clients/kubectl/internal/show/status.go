@@ -356,7 +356,7 @@ func step(r *cluster.Resource, now time.Time) []text.Node {
 	}
 	nodes = append(nodes, soakEvidence(r)...)
 	if r.Status.Phase == "Verifying" || rollout.Direction == "Up" && len(rollout.WaitingFor) > 0 {
-		nodes = append(nodes, gates(rollout.WaitingFor)...)
+		nodes = append(nodes, gates(rollout.WaitingFor, rollout.Passing)...)
 	}
 	return nodes
 }
@@ -369,8 +369,7 @@ func soakEvidence(r *cluster.Resource) []text.Node {
 	return nil
 }
 
-func gates(waitingFor []string) []text.Node {
-	holding := slices.DeleteFunc(slices.Clone(cluster.Gates), func(gate string) bool { return slices.Contains(waitingFor, gate) })
+func gates(waitingFor, holding []string) []text.Node {
 	var nodes []text.Node
 	if len(waitingFor) > 0 {
 		nodes = append(nodes, text.Line(text.Span{Style: text.Warn, Text: "… waiting for gates: " + strings.Join(waitingFor, ", ")}))

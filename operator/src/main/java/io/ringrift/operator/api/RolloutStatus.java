@@ -37,6 +37,8 @@ import java.util.List;
  * @param soakRestarted why the soak began anew; null: it did not
  * @param directive the text of the annotation {@code ringrift.io/rollout} that was acted on and stands there still
  * @param waitingFor the gates that do not hold, such as {@code OneLeader}; never null, empty: all do
+ * @param passing never null
+ * @param failing never null
  * @param settling null outside a change of stage
  * @param failedSince when the change first failed; null: it is not retried automatically
  * @param formerStages never null
@@ -130,6 +132,14 @@ public record RolloutStatus(
         @JsonPropertyDescription("The gates that do not pass, such as OneLeader. The message says why.")
         List<String> waitingFor,
 
+        @JsonPropertyDescription(
+                "The gates that were checked and pass. It omits those that do not apply, or for which too few agents"
+                        + " answer.")
+        List<String> passing,
+
+        @JsonPropertyDescription("The gates of waitingFor that fail. The others are still pending.")
+        List<String> failing,
+
         @JsonPropertyDescription("True while the step is so young that its gates are not expected to pass yet.")
         Boolean settling,
 
@@ -153,6 +163,8 @@ public record RolloutStatus(
         voters = voters == null ? List.of() : List.copyOf(voters);
         nextVoters = nextVoters == null ? List.of() : List.copyOf(nextVoters);
         waitingFor = waitingFor == null ? List.of() : List.copyOf(waitingFor);
+        passing = passing == null ? List.of() : List.copyOf(passing);
+        failing = failing == null ? List.of() : List.copyOf(failing);
         formerStages = formerStages == null ? List.of() : List.copyOf(formerStages);
     }
 }

@@ -34,7 +34,11 @@ final class LocalPage {
             Snapshot now = cluster.snapshot();
             ResourceID id = ResourceID.fromResource(now.resource());
             if (id.equals(new ResourceID(context.pathParam("name"), context.pathParam("namespace")))) {
-                send(context, 200, Detail.of(now.resource(), now.seen().replies(), agents.figures(id), List.of()));
+                Detail detail = Detail.of(now.resource(), now.seen().replies(), agents.figures(id), List.of());
+                send(
+                        context,
+                        200,
+                        detail.withAgentPage(agentPage(cluster.members().all(), now)));
             } else {
                 send(context, 404, Map.of("error", "The only cluster is local/" + id.getName() + "."));
             }
@@ -50,6 +54,15 @@ final class LocalPage {
             throw new LocalException("the page cannot use port " + port + " ("
                     + e.getCause().getMessage() + "). Choose other ports with --port N");
         }
+    }
+
+    /** Prefers an agent that answers. */
+    private static String agentPage(List<AgentProcess> agents, Snapshot now) {
+        AgentProcess chosen = agents.stream()
+                .filter(agent -> now.seen().report(agent.name()).isPresent())
+                .findFirst()
+                .orElseGet(agents::getFirst);
+        return Ports.url(chosen.port()) + "/ui";
     }
 
     private static void requireLoopbackName(RoutingContext context) {

@@ -56,6 +56,7 @@ public record ClusterList(List<Brief> clusters, int total) {
      * @param members nobody before each agent was asked once
      * @param work how many pieces there are, by status; null while there is no replicated state
      * @param notice why this view is incomplete; null if it is complete
+     * @param agentPage the address of an agent's page; only the local mode has one that a browser can reach
      */
     public record Detail(
             String namespace,
@@ -65,7 +66,8 @@ public record ClusterList(List<Brief> clusters, int total) {
             List<MemberBrief> members,
             Map<String, Long> work,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PoolBrief> pools,
-            @JsonInclude(JsonInclude.Include.NON_NULL) String notice) {
+            @JsonInclude(JsonInclude.Include.NON_NULL) String notice,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String agentPage) {
 
         /** Of what the resource says, and the agents. */
         public static Detail of(
@@ -81,6 +83,7 @@ public record ClusterList(List<Brief> clusters, int total) {
                     MemberBrief.of(replies),
                     AgentFigures.newest(figures).map(State::work).orElse(null),
                     PoolBrief.of(cluster, pools),
+                    null,
                     null);
         }
 
@@ -88,7 +91,11 @@ public record ClusterList(List<Brief> clusters, int total) {
         public Detail atStandby(String operatorNamespace, String activePod) {
             String advice = "This operator is a standby. For members, work and pools, run: kubectl port-forward -n "
                     + operatorNamespace + " " + activePod + " 8080";
-            return new Detail(namespace, name, stage, status, members, work, pools, advice);
+            return new Detail(namespace, name, stage, status, members, work, pools, advice, agentPage);
+        }
+
+        public Detail withAgentPage(String url) {
+            return new Detail(namespace, name, stage, status, members, work, pools, notice, url);
         }
     }
 }

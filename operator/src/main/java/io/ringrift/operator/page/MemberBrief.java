@@ -1,5 +1,6 @@
 package io.ringrift.operator.page;
 
+import io.ringrift.operator.api.UnavailableMember;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -10,7 +11,7 @@ import java.util.Set;
 /**
  * One member as the agents see it.
  *
- * @param state what most of them hold it to be: ALIVE, SUSPECTED, FAILED or LEFT
+ * @param state what most of them hold it to be: ALIVE, SUSPECTED, FAILED or LEFT; UNREACHABLE if none knows it
  * @param accusers whose agents hold it to be suspected or failed; the first {@link #MOST_ACCUSERS}
  * @param silent why its own agent does not answer the operator, as a phrase; null where it does, or was not asked
  */
@@ -23,7 +24,7 @@ public record MemberBrief(String id, String state, List<String> accusers, String
         var seen = new ClusterObservation(List.copyOf(replies.keySet()), Map.of(), replies);
         Map<String, String> states = seen.states();
         List<AgentReport> reports = seen.reports();
-        replies.keySet().forEach(member -> states.putIfAbsent(member, "FAILED"));
+        replies.keySet().forEach(member -> states.putIfAbsent(member, UnavailableMember.UNREACHABLE));
         return states.entrySet().stream()
                 .map(member -> new MemberBrief(
                         member.getKey(),

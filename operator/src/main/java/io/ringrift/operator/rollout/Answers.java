@@ -4,6 +4,7 @@ import io.ringrift.operator.rollout.Gate.Name;
 import io.ringrift.operator.rollout.Gate.Verdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,22 +45,30 @@ record Answers(List<Gate> gates, boolean reached) {
 
     /** All evidence; empty while every gate holds. */
     Optional<String> complaint() {
-        return join(gates.stream());
+        return join(gates.stream(), Gate::evidence);
     }
 
     /** The evidence of what says no, for whatever is only waited for is no reason. */
     Optional<String> objection() {
-        return join(failed());
+        return join(failed(), Answers::named);
+    }
+
+    /** All evidence, with the names of the gates. */
+    Optional<String> namedComplaint() {
+        return join(gates.stream(), Answers::named);
+    }
+
+    /** The live page finds the gates of a recorded failure by this suffix. */
+    private static String named(Gate gate) {
+        return gate.evidence() + " (gate " + gate.name().word() + ")";
     }
 
     private Stream<Gate> failed() {
         return gates.stream().filter(gate -> gate.verdict() == Verdict.FAIL);
     }
 
-    private static Optional<String> join(Stream<Gate> gates) {
-        String all = gates.map(Gate::evidence)
-                .filter(evidence -> !evidence.isEmpty())
-                .collect(Collectors.joining("; "));
+    private static Optional<String> join(Stream<Gate> gates, Function<Gate, String> words) {
+        String all = gates.filter(gate -> !gate.evidence().isEmpty()).map(words).collect(Collectors.joining("; "));
         return all.isEmpty() ? Optional.empty() : Optional.of(all);
     }
 }

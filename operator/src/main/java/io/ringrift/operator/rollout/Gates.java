@@ -29,19 +29,14 @@ final class Gates {
     }
 
     List<Gate> ask() {
-        return ask(reports.values());
-    }
-
-    /** The same gates, of which Raft's pass. */
-    List<Gate> askWithoutRaft() {
-        return ask(List.of());
-    }
-
-    private List<Gate> ask(Collection<NodeReport> ofRaft) {
-        List<Gate> gates = new ArrayList<>(
-                List.of(acknowledged(), modes(), noFallback(), viewsAgree(), oneLeader(), noFalseFailure()));
-        gates.addAll(new RaftGates(assignment, spec, ofRaft).ask());
+        List<Gate> gates = new ArrayList<>(askWithoutRaft());
+        gates.addAll(new RaftGates(assignment, spec, reports.values()).ask());
         return gates;
+    }
+
+    /** The gates that apply while Raft decides nothing. */
+    List<Gate> askWithoutRaft() {
+        return List.of(acknowledged(), modes(), noFallback(), viewsAgree(), oneLeader(), noFalseFailure());
     }
 
     private Gate acknowledged() {

@@ -251,7 +251,8 @@ public final class RolloutEngine {
                         state.failedSince().isPresent() && state.pausedSince().isEmpty()
                                 ? "the cluster is healthy, or "
                                 : "");
-        String message = state.failure().orElse("it failed") + "; stage " + spec.targetStage()
+        String outcome = state.failedSince().isPresent() ? "rolled back to stage " + state.stage() + ": " : "";
+        String message = outcome + state.failure().orElse("it failed") + "; stage " + spec.targetStage()
                 + " will not be retried until " + byItself
                 + "the resource changes, or its annotation ringrift.io/rollout is set to promote";
         Optional<Duration> recheck = due.map(time -> now.isBefore(time) ? Duration.between(now, time) : WATCHFUL);
@@ -490,7 +491,7 @@ public final class RolloutEngine {
         return late
                 ? Optional.of(ascent.describe(move) + ": no progress within "
                         + spec.progressDeadline().toSeconds() + " s: "
-                        + answers.complaint().orElse("the gates did not pass for long enough"))
+                        + answers.namedComplaint().orElse("the gates did not pass for long enough"))
                 : Optional.empty();
     }
 

@@ -97,6 +97,8 @@ public final class RolloutRecord {
                         .filter(gate -> gate.verdict() != Gate.Verdict.PASS)
                         .map(gate -> gate.name().word())
                         .toList(),
+                List.of(),
+                List.of(),
                 move.isPresent() ? decision.settling() : null,
                 text(state.failedSince()),
                 new TreeMap<>(state.formerStages())

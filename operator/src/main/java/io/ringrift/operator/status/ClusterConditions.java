@@ -415,7 +415,11 @@ final class ClusterConditions {
         } else if (roll.scaleIn().isPresent()) {
             conditions.put(PODS_UPDATED, false, "ScalingIn", roll.sentence());
         } else if (seen.podCount() == 0 && !facts.isScaledToZero()) {
-            conditions.put(PODS_UPDATED, false, "NoPods", "There are no pods yet.");
+            conditions.put(
+                    PODS_UPDATED,
+                    false,
+                    "NoPods",
+                    facts.stage() == null ? "There are no pods yet." : "No member has a pod.");
         } else {
             conditions.put(PODS_UPDATED, true, "AllUpdated", "All pods use the current template.");
         }

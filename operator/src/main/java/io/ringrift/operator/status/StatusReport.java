@@ -3,7 +3,6 @@ package io.ringrift.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.HistoryEntry;
-import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -18,7 +17,6 @@ import io.ringrift.operator.rollout.Decision;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +39,7 @@ public final class StatusReport {
                 phase,
                 summary(facts),
                 facts.rollout(),
-                membership(facts.observation()),
+                MembershipReport.of(facts),
                 consensus(
                         facts.observation(),
                         facts.decision().assignment().base().voters(),
@@ -126,7 +124,9 @@ public final class StatusReport {
         RolloutStatus resumed = decided.rollout()
                 .withMessage(stored.rollout().message())
                 .withUpdated(stored.rollout().updated())
-                .withWaitingFor(stored.rollout().waitingFor());
+                .withWaitingFor(stored.rollout().waitingFor())
+                .withPassing(stored.rollout().passing())
+                .withFailing(stored.rollout().failing());
         return decided.with().rollout(resumed).build().equals(stored);
     }
 
@@ -209,24 +209,6 @@ public final class StatusReport {
         boolean settled =
                 ready && !facts.roll().underWay() && facts.roll().scaleIn().isEmpty();
         return degraded ? Phase.DEGRADED : settled ? Phase.STABLE : Phase.PENDING;
-    }
-
-    private static MembershipStatus membership(ClusterObservation observation) {
-        if (observation.reports().isEmpty()) {
-            return null;
-        }
-        Collection<String> states = observation.states().values();
-        return new MembershipStatus(
-                observation.majority(report -> report.modes().membership()).orElse(null),
-                (int) states.stream().filter(state -> !"LEFT".equals(state)).count(),
-                count(states, "ALIVE"),
-                count(states, "SUSPECTED"),
-                count(states, "FAILED"),
-                observation.reports().stream().anyMatch(AgentReport::swimFallbackActive));
-    }
-
-    private static int count(Collection<String> states, String wanted) {
-        return (int) states.stream().filter(wanted::equals).count();
     }
 
     /** The epoch is the fencing token: an agent that has lost its memory must not make it go back. */

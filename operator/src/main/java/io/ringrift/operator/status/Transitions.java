@@ -3,6 +3,7 @@ package io.ringrift.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -146,7 +147,7 @@ public final class Transitions {
                             .map(Condition::getMessage)
                             .orElse("")));
         }
-        if (failedAfter < failedBefore) {
+        if (failedAfter < failedBefore && accountsForAll(after.membership())) {
             return Optional.of(new Transition(
                     false,
                     "MembersRecovered",
@@ -155,6 +156,12 @@ public final class Transitions {
                             : failedAfter + " members are still failed (previously " + failedBefore + ")."));
         }
         return Optional.empty();
+    }
+
+    /** The count of failed members also falls when the agents that held them to be failed are gone. */
+    private static boolean accountsForAll(MembershipStatus membership) {
+        return membership != null
+                && membership.alive() + membership.suspected() + membership.failed() == membership.members();
     }
 
     /** Of all conditions the one that is bad while it is true. */

@@ -20,6 +20,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.api.UnavailableMember;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
@@ -586,6 +587,43 @@ class StatusReportTest {
         assertThat(status.summary().alive()).isEqualTo("2/3");
         assertThat(condition(status, "Degraded").getMessage())
                 .contains("demo-2 failed, according to the other members.");
+    }
+
+    @Test
+    void anOutageNamesItsMembersAndIsNoRecovery() {
+        RingRiftClusterStatus healthy = report(cluster("{stage: 0}", null), allHealthy(), NOW);
+        assertThat(healthy.membership().unavailable()).isEmpty();
+        ClusterObservation alone = three(of("demo-0", 1, null, 4, Map.of("demo-1", "ALIVE", "demo-2", "FAILED")));
+        RingRiftClusterStatus first = report(cluster("{stage: 0}", healthy), alone, NOW);
+
+        var nobody = new ClusterObservation(alone.members(), Map.of(), Map.of(), Map.of("demo-0", "over its quota"));
+        RingRiftClusterStatus second = report(cluster("{stage: 0}", first), nobody, LATER);
+
+        assertThat(second.membership().members()).isEqualTo(3);
+        assertThat(second.membership().alive()).isZero();
+        assertThat(second.membership().unavailable())
+                .hasSize(3)
+                .contains(
+                        new UnavailableMember("demo-0", "UNREACHABLE", "over its quota", LATER.toString()),
+                        new UnavailableMember("demo-2", "UNREACHABLE", "has no pod with an agent", NOW.toString()));
+        assertThat(condition(second, "PodsUpdated").getMessage()).isEqualTo("No member has a pod.");
+        assertThat(Transitions.between(first, second))
+                .extracting(Transition::reason)
+                .doesNotContain("MembersRecovered");
+    }
+
+    @Test
+    void aMemberThatOnlyTheOperatorHearsIsUnavailable() {
+        ClusterObservation seen = three(
+                of("demo-0", 1, "demo-0", 4, Map.of("demo-1", "ALIVE", "demo-2", "FAILED")),
+                of("demo-1", 1, "demo-0", 4, Map.of("demo-0", "ALIVE", "demo-2", "FAILED")),
+                of("demo-2", 1, null, 4, Map.of("demo-0", "FAILED", "demo-1", "FAILED")));
+        assertThat(report(cluster("{stage: 0}", null), seen, NOW).membership().unavailable())
+                .containsExactly(new UnavailableMember(
+                        "demo-2",
+                        "FAILED",
+                        "its agent answers the operator, but the other members do not hear it",
+                        NOW.toString()));
     }
 
     @Test
