@@ -1,6 +1,6 @@
 // Whether the cluster serves, as one agent's status shows it. Pure.
 
-import { inOrder } from "./model.js";
+import { voting } from "./model.js";
 
 const MOST_FAULTS = 3;
 
@@ -8,6 +8,9 @@ const LOSS = "An earlier state was lost. The resource's condition DataLoss says 
 
 /** @param {any} status */
 export const hasQueue = ({ swim_raft: modes }) => modes.raft.enabled && modes.consensus_mode !== "bully";
+
+/** @param {any} status @returns {string[]} */
+export const votersOf = (status) => (hasQueue(status) ? (status.swim_raft.raft.voters ?? []) : []);
 
 /**
  * @param {any} status
@@ -17,9 +20,10 @@ export const hasQueue = ({ swim_raft: modes }) => modes.raft.enabled && modes.co
 export function serviceOf(status, { members, leader, work }) {
   const { ok, text } = verdict(status, leader.id, work !== null);
   const loss = status.swim_raft.raft.lost_state && !status.loss_problem ? LOSS : "";
+  const alive = members.filter(({ voter, state }) => voter && state === "ALIVE").length;
   const faults = (status.faults ?? []).slice(0, MOST_FAULTS).map((/** @type {{message: string}} */ fault) => fault.message);
   return {
-    service: { ok, text: `${text} ${voting(status, members)}` },
+    service: { ok, text: `${text} ${voting(hasQueue(status) ? votersOf(status) : null, alive)}` },
     alerts: [loss, status.storage_problem, ...faults].filter(Boolean),
   };
 }
@@ -51,15 +55,4 @@ function verdict(status, leader, readsWork) {
     return refuses("The state is new, and waits until a backup is restored.");
   }
   return { ok: true, text: hasQueue(status) && !status.storage_problem ? "Serving a leader, keys, work and locks." : "Serving a leader only." };
-}
-
-/** @param {any} status @param {readonly import("./model.js").Member[]} members */
-function voting(status, members) {
-  /** @type {string[]} */
-  const voters = hasQueue(status) ? (status.swim_raft.raft.voters ?? []).toSorted(inOrder) : [];
-  if (voters.length === 0) {
-    return hasQueue(status) ? "" : "There are no voters, because Bully elects the leader.";
-  }
-  const alive = members.filter(({ id, state }) => state === "ALIVE" && voters.includes(id)).length;
-  return `Voters: ${voters.join(", ")} (${alive} alive, ${Math.floor(voters.length / 2) + 1} needed).`;
 }

@@ -1,6 +1,6 @@
 // The page of one agent: its view of its cluster, from GET /status and, as things happen, GET /events.
 
-import { hasQueue, serviceOf } from "./agent-service.js";
+import { hasQueue, serviceOf, votersOf } from "./agent-service.js";
 import { accusation, accusersOf, inOrder, ladderOf, stageOf, STATES, told } from "./model.js";
 import { ask, encoded, NO_ANSWER, repeat } from "./net.js";
 import { pointerReleased } from "./pointer.js";
@@ -132,6 +132,7 @@ export class AgentSource {
     }
     const own = { node_id: this.#self, state: "ALIVE", membership_mode: this.#modes.membership, consensus_mode: this.#modes.consensus };
     const there = new Set();
+    const voters = votersOf(status);
     for (const peer of [own, ...status.peers]) {
       there.add(peer.node_id);
       const known = this.#members.get(peer.node_id);
@@ -143,6 +144,8 @@ export class AgentSource {
         since: same ? known.since : "",
         stage: stageOf(peer.membership_mode, peer.consensus_mode),
         accusers: same ? known.accusers : [],
+        cause: same ? known.cause : "",
+        voter: voters.includes(peer.node_id),
         heard: known?.heard ?? 0,
         told: known?.told ?? "",
       });
@@ -157,7 +160,7 @@ export class AgentSource {
   /** Events name the accusers when a state changes; who confirms a suspicion later, and who was accused before, is told on request. */
   async #askWhy() {
     const accused = [...this.#members.values()].filter(
-      (member) => member.state === "SUSPECTED" || (member.state === "FAILED" && member.accusers.length === 0),
+      (member) => member.state === "SUSPECTED" || (member.state === "FAILED" && !member.cause),
     );
     await Promise.all(
       accused.slice(0, MOST_ASKED_AFTER).map(async ({ id }) => {
@@ -166,7 +169,7 @@ export class AgentSource {
         const now = this.#members.get(id);
         if (now && now.state === why?.state) {
           const accusers = why.source === "http" ? [this.#self] : accusersOf(why.steps);
-          this.#members.set(id, { ...now, since: why.since ?? "", accusers });
+          this.#members.set(id, { ...now, since: why.since ?? "", accusers, cause: causeOf(why, this.#self) });
         }
       }),
     );
@@ -257,6 +260,8 @@ export class AgentSource {
       since: at,
       stage: before?.stage ?? -1,
       accusers,
+      cause: same?.cause ?? "",
+      voter: before?.voter ?? false,
       heard: performance.now(),
       told: isNews ? at : (before?.told ?? ""),
     });
@@ -279,6 +284,15 @@ export class AgentSource {
   }
 }
 
+/** @param {{source: string, steps: {step: string, by: string, detail: string}[]}} why @param {string} self the agent that says so */
+function causeOf({ source, steps }, self) {
+  if (source === "http") {
+    return `it does not answer the HTTP polls of ${self}`;
+  }
+  const accusers = accusersOf(steps);
+  return accusers.length > 0 ? `it does not answer the probes of ${accusers.join(", ")}` : "other members report that it does not answer";
+}
+
 /** An agent calls polling and Bully active fallbacks where its mode asks for nothing else, too. @param {string} protocol @param {string} [mode] */
 const isFallback = (protocol, mode) => mode !== (protocol === "membership" ? "http" : "bully");
 
@@ -289,11 +303,14 @@ function gates({ config, fallback, leader, swim_raft: modes }) {
   );
   /** @type {(name: string, holds: boolean, evidence: string) => Gate} */
   const gate = (name, holds, evidence) => ({ name, verdict: holds ? "pass" : "fail", evidence });
-  const { enabled, available, data_lost: lost, message = "" } = modes.raft;
+  const { enabled, available, data_lost: majorityLost, lost_state: former, message = "" } = modes.raft;
+  const lost = Boolean(majorityLost || former);
   return [
     gate("acknowledged", !config.refused, config.refused ? config.refused.problems.join("; ") : ""),
     gate("no fallback", fallbacks.length === 0, fallbacks.map((protocol) => `${protocol}: ${fallback[protocol].reason}`).join("; ")),
     gate("one leader", leader.id !== null, leader.id ?? "no leader"),
-    ...(enabled ? [gate("Raft available", available, available ? "" : message), gate("data intact", !lost, lost ? message : "")] : []),
+    ...(enabled ? [gate("Raft available", available, available ? "" : message)] : []),
+    // Without a working Raft, an agent cannot know that the data is there.
+    ...(enabled && (available || lost) ? [gate("data intact", !lost, lost ? message : "")] : []),
   ];
 }

@@ -14,16 +14,17 @@ const isDown = ({ state, cause }) => state === "FAILED" || state === "SUSPECTED"
 
 /** @param {import("./model.js").Cluster} cluster */
 export function headlines({ service = null, alerts = [], members, named }) {
-  const down = named ? members.filter(isDown).sort((a, b) => Number(b.voter ?? false) - Number(a.voter ?? false)) : [];
+  const down = members.filter((member) => (named ? isDown(member) : member.cause)).sort((a, b) => Number(b.voter ?? false) - Number(a.voter ?? false));
   return { service, alerts, down: down.slice(0, MOST_DOWN), more: down.length - MOST_DOWN };
 }
 
 /** @param {ReturnType<typeof headlines>} headlines */
 export const banner = ({ service, alerts, down, more }) => [
   ...(service ? [element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, service.text)] : []),
-  ...alerts.map((text) => element("p", { class: "alert", "data-key": "alert" }, text)),
   ...down.map(downLine),
   ...(more > 0 ? [element("p", {}, `and ${more} more`)] : []),
+  // These come last, because one of them can fill a phone's screen.
+  ...alerts.map((text) => element("p", { class: "alert", "data-key": "alert" }, text)),
 ];
 
 /** @param {Member} member */

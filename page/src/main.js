@@ -5,7 +5,7 @@ import { element, find, list, part, write } from "./dom.js";
 import { accusation, count, STATES, summary } from "./model.js";
 import { ask, encoded, onSilence } from "./net.js";
 import { address, watchOperator } from "./operator.js";
-import { clock, gate, happening, poolList, queue, row, rung } from "./panels.js";
+import { clock, condition, gate, happening, poolList, queue, row, rung, workPlace } from "./panels.js";
 import { watchPointer } from "./pointer.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
 import { WorkView } from "./work/view.js";
@@ -35,6 +35,8 @@ const parts = {
   ladder: list(find("ladder"), ({ stage }) => String(stage), rung),
   gates: list(find("gates"), ({ name }) => name, gate),
   work: part(find("work"), queue),
+  workPlace: part(find("work-place"), workPlace),
+  conditions: list(find("conditions"), ({ type }) => type, condition),
   pools: part(find("pools"), poolList),
   events: list(find("events"), ({ at, text }) => `${at} ${text}`, happening),
   clusters: list(find("clusters"), address, row),
@@ -47,7 +49,8 @@ function show(cluster) {
   find("cluster").hidden = cluster === null;
   find("banner").hidden = cluster === null;
   if (cluster === null) {
-    write(find("summary"), "There is no cluster yet.");
+    document.title = "RingRift";
+    write(find("name"), "");
     return;
   }
   document.title = `${cluster.name} · RingRift`;
@@ -60,7 +63,7 @@ function show(cluster) {
   write(find("asked"), cluster.asked);
   find("finder").hidden = !cluster.named || cluster.members.length <= MOST_NAMES;
   ring.draw(cluster, chosen);
-  parts.legend(count(cluster.members));
+  parts.legend({ counts: count(cluster.members), voters: cluster.named ? cluster.members.filter(({ voter }) => voter).length : 0 });
   const troubled = cluster.members.filter((member) => accusation(member) !== "");
   parts.accused(troubled.slice(0, MOST_LISTED));
   write(find("more"), troubled.length > MOST_LISTED ? `and ${troubled.length - MOST_LISTED} more` : "");
@@ -69,16 +72,23 @@ function show(cluster) {
   parts.work({ work: cluster.work, pieces: cluster.pieces, workNote: cluster.workNote, waits: cluster.waits ?? [] });
   parts.pools(cluster.pools ?? []);
   parts.events(cluster.events);
-  find("quiet").hidden = cluster.events.length > 0;
+  write(find("events-title"), cluster.otherEvents ? "Stage changes" : "Events");
+  write(find("other-events"), cluster.otherEvents ?? "");
+  find("quiet").hidden = cluster.events.length > 0 || Boolean(cluster.otherEvents);
+  parts.workPlace(cluster.workPlace ?? null);
+  parts.conditions(cluster.conditions ?? []);
+  find("attention").hidden = !cluster.conditions?.length;
   const member = cluster.named && cluster.members.find((each) => each.id === chosen);
   if (member && cluster.explains) {
     explain(member);
   }
-  parts.member(member ? [{ member, steps }] : []);
+  parts.member(member ? [{ member, steps, remark }] : []);
 }
 
 /** @type {{at: string, step: string, by: string, detail: string}[]} how the chosen member came to be what it is */
 let steps = [];
+/** What the agent says in place of steps. */
+let remark = "";
 /** What the steps are about. */
 let explained = "";
 
@@ -90,10 +100,12 @@ function explain({ id, state, accusers }) {
   }
   explained = subject;
   steps = [];
+  remark = "";
   ask(`members/${encoded(id)}/why`)
     .then((why) => {
       if (explained === subject) {
         steps = why.steps;
+        remark = why.message ?? "";
         show(shown);
         reveal();
       }
@@ -123,22 +135,22 @@ function accused(member) {
   return element("li", {}, button);
 }
 
-/** @param {{member: Member, steps: typeof steps}[]} one */
+/** @param {Member} member */
+const sentences = (member) => [
+  `It ${member.state === "LEFT" ? "has" : "is"} ${STATES[member.state]}.`,
+  member.since && `This was noticed at ${clock(member.since)}.`,
+  member.cause && `Cause: ${member.cause}.`,
+  accusation(member) && `It is ${accusation(member)}.`,
+  member.voter && "It is a voter.",
+  member.stage >= 0 && `It ${member.state === "ALIVE" ? "runs" : "last ran"} stage ${member.stage}.`,
+  member.note,
+];
+
+/** @param {{member: Member, steps: typeof steps, remark: string}[]} one */
 function about(one) {
-  return one.flatMap(({ member, steps: led }) => [
+  return one.flatMap(({ member, steps: led, remark: said }) => [
     element("h3", {}, mark(member.state), ` ${member.id}`),
-    element(
-      "p",
-      {},
-      [
-        STATES[member.state] + (member.since ? ` since ${clock(member.since)}` : ""),
-        member.stage >= 0 ? `runs stage ${member.stage}` : "",
-        accusation(member),
-        member.note,
-      ]
-        .filter(Boolean)
-        .join("; "),
-    ),
+    element("p", {}, [...sentences(member), said].filter(Boolean).join(" ")),
     element("ol", {}, ...led.map(({ at, step, by, detail }) => element("li", {}, `${clock(at)} ${step} by ${by}: ${detail}`))),
   ]);
 }
@@ -162,7 +174,12 @@ async function start() {
           parts.clusters(clusters.map((cluster) => ({ ...cluster, chosen: address(cluster) === name })));
           write(find("total"), total > clusters.length ? `the first ${clusters.length} of ${total}` : `${total}`);
         },
-        show,
+        (cluster) => {
+          show(typeof cluster === "string" ? null : cluster);
+          if (typeof cluster === "string") {
+            write(find("summary"), cluster);
+          }
+        },
         heard,
       );
     } else {

@@ -1,6 +1,6 @@
 // What the page knows and says of a cluster. Pure: no network, no document, no clock.
 
-/** @typedef {"ALIVE" | "SUSPECTED" | "FAILED" | "LEFT"} State */
+/** @typedef {"ALIVE" | "SUSPECTED" | "FAILED" | "LEFT" | "UNREACHABLE"} State */
 /** @typedef {"pass" | "wait" | "fail"} Verdict */
 
 /**
@@ -51,6 +51,9 @@
  * @property {string} workNote why there is no queue, or where it is shown
  * @property {string[]} [waits] sentences about a suspended queue and held drains; only the operator knows them
  * @property {Happening[]} events newest first
+ * @property {string} [otherEvents] where the other events are, if `events` has only the changes of stage
+ * @property {{type: string, text: string}[]} [conditions] those that need a look now; only the operator knows them
+ * @property {{link: string} | {command: string}} [workPlace] how to open the view of work, which only agents have
  */
 
 /** @typedef {{stage: number, words: string, note: string, current: boolean}} Rung */
@@ -68,6 +71,7 @@ const STAGES = [
 export const STATES = /** @type {const} */ ({
   FAILED: "failed",
   SUSPECTED: "suspected",
+  UNREACHABLE: "not answering",
   ALIVE: "alive",
   LEFT: "left",
 });
@@ -106,7 +110,7 @@ export function ladderOf(members) {
 
 /** @param {readonly Member[]} members @returns {Record<State, number>} */
 export function count(members) {
-  const counts = { FAILED: 0, SUSPECTED: 0, ALIVE: 0, LEFT: 0 };
+  const counts = { FAILED: 0, SUSPECTED: 0, UNREACHABLE: 0, ALIVE: 0, LEFT: 0 };
   members.forEach((member) => counts[member.state]++);
   return counts;
 }
@@ -115,9 +119,20 @@ export function count(members) {
 export function summary(cluster) {
   const counts = count(cluster.members);
   const there = cluster.members.length - counts.LEFT;
-  const trouble = [counts.SUSPECTED && `${counts.SUSPECTED} suspected`, counts.FAILED && `${counts.FAILED} failed`];
+  const trouble = /** @type {const} */ (["SUSPECTED", "FAILED", "UNREACHABLE"]).map((state) => counts[state] && `${counts[state]} ${STATES[state]}`);
   const leads = cluster.leader.id === null ? "no leader" : `${cluster.leader.id} leads under epoch ${cluster.leader.epoch}`;
   return [`${counts.ALIVE} of ${there} members alive`, ...trouble.filter(Boolean), leads].join(", ");
+}
+
+/** @param {readonly string[]} voters */
+export const majority = (voters) => Math.floor(voters.length / 2) + 1;
+
+/** @param {readonly string[] | null} voters null: Bully elects @param {number} alive how many of them */
+export function voting(voters, alive) {
+  if (voters === null) {
+    return "There are no voters, because Bully elects the leader.";
+  }
+  return voters.length === 0 ? "" : `Voters: ${voters.toSorted(inOrder).join(", ")} (${alive} alive, ${majority(voters)} needed).`;
 }
 
 /** @param {Pick<Member, "state" | "accusers">} member */

@@ -55,6 +55,19 @@ export function queue({ work, pieces, workNote, waits = [] }) {
   ];
 }
 
+/** @param {Cluster["workPlace"] | null} place */
+export function workPlace(place) {
+  if (!place) {
+    return [];
+  }
+  return "link" in place
+    ? ["Sweeps and items are in ", element("a", { href: place.link }, "Work on an agent's page"), "."]
+    : ["Sweeps and items are in Work on an agent's page. To open it, run ", element("code", {}, place.command)];
+}
+
+/** @param {{type: string, text: string}} condition */
+export const condition = ({ type, text }) => element("li", {}, element("b", {}, `${type}: `), text);
+
 /** @param {import("./model.js").Pool[]} pools */
 export const poolList = (pools) =>
   pools.flatMap(({ name, desired, pods, busy, idle, decision, trouble }) => [

@@ -1,4 +1,4 @@
-import { element, list, set, shape } from "./dom.js";
+import { element, list, set, shape, write } from "./dom.js";
 import { accusation, STATES } from "./model.js";
 import { HALF, places } from "./places.js";
 
@@ -33,6 +33,7 @@ const MARKS = {
     const [a, b] = [1.1 * r, 0.42 * r];
     return `M${-a} ${b - a}L${b - a} ${-a}L0 ${-b}L${a - b} ${-a}L${a} ${b - a}L${b} 0L${a} ${a - b}L${a - b} ${a}L0 ${b}L${b - a} ${a}L${-a} ${a - b}L${-b} 0z`;
   },
+  UNREACHABLE: (r) => `M0 ${-1.3 * r}L${1.3 * r} 0L0 ${1.3 * r}L${-1.3 * r} 0z`,
   LEFT: (r) => `M${-r} ${-0.25 * r}H${r}V${0.25 * r}H${-r}z`,
 };
 
@@ -125,7 +126,7 @@ export class Ring {
     this.#marks.replaceChildren();
     const longest = Math.max(0, ...members.map((member) => label(member.id).length));
     const width = names ? HALF + longest * LETTER + 2 : HALF;
-    const height = names ? HALF + LETTER : HALF;
+    const height = names ? HALF + 3 * LETTER : HALF;
     set(this.#svg, { viewBox: `${-width} ${-height} ${2 * width} ${2 * height}` });
     // Without names there is nobody to choose: a picture, and the legend says the same.
     set(this.#svg, named ? { role: "listbox", tabindex: "0" } : { role: "img", tabindex: "-1" });
@@ -151,7 +152,8 @@ export class Ring {
     const x = side === "middle" ? at.x : at.x + Math.sign(at.x) * 20;
     const y = side === "middle" ? at.y + Math.sign(at.y) * 20 + 3 : at.y + 3.5;
     const made = shape("text", { x: x.toFixed(1), y: y.toFixed(1), "text-anchor": side, "aria-hidden": "true", "data-name": id });
-    made.textContent = label(id);
+    // The word "voter" goes on the side of the name that is away from the mark.
+    made.append(label(id), shape("tspan", { x: x.toFixed(1), dy: side === "middle" && at.y < 0 ? "-10" : "9", "data-name": id }));
     this.#marks.append(made);
     return made;
   }
@@ -163,12 +165,14 @@ export class Ring {
     }
     const leads = member.id === this.#leader;
     set(drawn, { d: MARKS[member.state](this.#size), class: member.state });
+    drawn.toggleAttribute("data-voter", Boolean(member.voter));
     if (this.#named) {
-      const words = [member.id, STATES[member.state], leads ? "leads" : "", accusation(member)];
+      const words = [member.id, STATES[member.state], leads ? "leads" : "", member.voter ? "votes" : "", accusation(member)];
       set(drawn, { "aria-label": words.filter(Boolean).join(", ") });
     }
     if (name) {
       set(name, { class: leads ? "leads" : "" });
+      write(name.lastElementChild ?? name, member.voter ? "voter" : "");
     }
   }
 
@@ -233,11 +237,13 @@ export class Ring {
   }
 }
 
-/** What the marks mean, with how many there are of each. @param {Record<State, number>} counts */
-export function legend(counts) {
-  const entries = Object.entries(STATES).filter(([state]) => state !== "LEFT" || counts.LEFT > 0);
-  return entries.map(([state, words]) =>
-    element("li", {}, mark(/** @type {State} */ (state)), ` ${counts[/** @type {State} */ (state)]} ${words}`),
-  );
+/** What the marks mean, with how many there are of each. @param {{counts: Record<State, number>, voters: number}} members */
+export function legend({ counts, voters }) {
+  const states = /** @type {State[]} */ (Object.keys(STATES)).filter((state) => counts[state] > 0 || !["LEFT", "UNREACHABLE"].includes(state));
+  const outline = mark("ALIVE");
+  outline.classList.add("voter");
+  return [
+    ...states.map((state) => element("li", {}, mark(state), ` ${counts[state]} ${STATES[state]}`)),
+    ...(voters > 0 ? [element("li", {}, outline, ` ${voters} ${voters === 1 ? "voter" : "voters"}`)] : []),
+  ];
 }
-

@@ -73,7 +73,7 @@ test("what the operator says is text, and a roll-out with a fault can be followe
       assert.match((await page.locator("#pools").textContent()) ?? "", /Pool gpu3 of 4 pods, 2 busy, 1 idleDesired size is 4 pods/);
       assert.equal(await page.locator("#ring .accusations path").count(), 2);
       await page.locator("#accused button", { hasText: "demo-4 suspected, accused by demo-0, demo-2" }).click();
-      assert.ok((await page.locator("#member").textContent())?.includes(`its agent ${HOSTILE}`));
+      assert.ok((await page.locator("#member").textContent())?.includes(`its agent: ${HOSTILE}`));
       assert.equal(await page.locator("body img, [onerror]").count(), 0);
       await assertAccessible(page);
 
@@ -81,11 +81,39 @@ test("what the operator says is text, and a roll-out with a fault can be followe
       await assertFits(page);
       await page.getByRole("link", { name: "default/calm" }).press("Enter");
       await page.locator("#name", { hasText: "default/calm" }).waitFor();
-      assert.equal(await page.locator("#gates li.pass").count(), 9);
+      assert.equal(await page.locator("#gates li.pass").count(), 2);
 
       await page.getByRole("link", { name: "default/new" }).press("Enter");
       await page.locator("#name", { hasText: "default/new" }).waitFor();
       assert.equal(await page.locator("#gates li").count(), 0);
+    }),
+  );
+});
+
+test("the operator's page leads with a lost state, and with a cluster that has no volumes", async () => {
+  const documents = operatorDocuments("");
+  const calm = documents["/status/default/calm"];
+  /** @param {object} condition */
+  const having = (condition) => Object.assign(calm.status, { conditions: [condition] });
+  having({ type: "DataDurable", status: "False", reason: "NoVolumes", message: "The cluster has no volumes." });
+  await serving(documents, ({ url }) =>
+    visit(browser, `${url}#default/calm`, async (page) => {
+      await page.locator("#banner", { hasText: /^Serving a leader\. .*The cluster has no volumes\.$/ }).waitFor();
+      having({ type: "DataLoss", status: "True", reason: "StateIsNew", message: "No disk had a copy." });
+      await page.locator("#banner:has(.bad)", { hasText: /data is lost.*No disk had a copy/ }).waitFor();
+    }),
+  );
+});
+
+test("a standby operator names who is down, and counts the others", async () => {
+  const documents = operatorDocuments("");
+  const calm = Object.assign(documents["/status/default/calm"], { notice: "This operator is a standby." });
+  const unavailable = [{ name: "calm-0", state: "UNREACHABLE", reason: "its pod is terminating", since: "2026-01-02T03:04:05Z" }];
+  Object.assign(calm.status.membership, { unavailable });
+  await serving(documents, ({ url }) =>
+    visit(browser, `${url}#default/calm`, async (page) => {
+      await page.locator("#banner", { hasText: /the leader calm-0 is down.*calm-0 not answering since .*: its pod is terminating.*is a standby/ }).waitFor();
+      assert.match((await page.locator("#summary").textContent()) ?? "", /^2 of 3 members alive, 1 not answering, no leader/);
     }),
   );
 });

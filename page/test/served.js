@@ -104,7 +104,7 @@ export function operatorDocuments(words) {
     stage: 1,
     lastGoodStage: 1,
     phase: "Canary",
-    rollout: { from: 1, to: 2, step: 1, direction: "Up", message, failingSince: at, waitingFor: ["NoFallback"] },
+    rollout: { from: 1, to: 2, step: 1, direction: "Up", message, failingSince: at, waitingFor: ["NoFallback"], failing: ["NoFallback"] },
     membership: { mode: "hybrid", members: 5, alive: 4, suspected: 1, failed: 0 },
     consensus: { leader: "demo-3", epoch: 31, source: "bully" },
     history: [{ stage: 1, from: 0, finished: at, result: "Succeeded", reason: "Verified", message: words }],
@@ -116,8 +116,8 @@ export function operatorDocuments(words) {
   const calm = {
     stage: 4,
     phase: "Stable",
-    rollout: { from: 4, to: 4, message: "at stage 4" },
-    membership: { members: 3, alive: 3, suspected: 0, failed: 0 },
+    rollout: { from: 4, to: 4, message: "at stage 4", passing: ["Acknowledged", "DataIntact"] },
+    membership: { mode: "swim", members: 3, alive: 3, suspected: 0, failed: 0 },
     consensus: { leader: "calm-0", epoch: 7, source: "raft" },
   };
   return {
@@ -138,7 +138,7 @@ export function operatorDocuments(words) {
         id: `demo-${i}`,
         state: i === 4 ? "SUSPECTED" : "ALIVE",
         accusers: i === 4 ? ["demo-0", "demo-2"] : [],
-        silent: i === 4 ? words : null,
+        ...(i === 4 ? { silent: words } : {}),
       })),
       work: { pending: 3, running: 2 },
       pools: [{ name: "gpu", desired: 4, pods: 3, busy: 2, idle: 1, decision: "Desired size is 4 pods.", trouble: words }],

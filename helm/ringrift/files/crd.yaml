@@ -4943,6 +4943,9 @@ spec:
                       \ the leader and the voters first."
                     items:
                       properties:
+                        answers:
+                          description: "True if its agent answers the operator."
+                          type: "boolean"
                         name:
                           description: "The member's name."
                           type: "string"

@@ -23,7 +23,7 @@ final class PackagedOperator implements AutoCloseable {
     final String name;
     final Path log;
     final Process process;
-    private final int port;
+    final int port;
     private final HttpClient http = HttpClient.newHttpClient();
 
     PackagedOperator(String name, int port, Map<String, String> environment) {

@@ -54,7 +54,7 @@ class PackagedOperatorIT {
     }
 
     @Test
-    void oneOfTwoWorksAndTheOtherTakesOver() throws InterruptedException {
+    void oneOfTwoWorksAndTheOtherTakesOver() throws IOException, InterruptedException {
         String home = api.newNamespace();
         String namespace = api.newNamespace();
         api.grantChartRights(home, List.of());
@@ -78,6 +78,7 @@ class PackagedOperatorIT {
             await().atMost(START)
                     .untilAsserted(() -> assertThat(standby.body("/status/" + namespace + "/demo"))
                             .contains("kubectl port-forward -n " + home + " " + holder));
+            inBrowser(standby, "a standby");
             String stage = "ringrift_cluster_stage{namespace=\"" + namespace + "\",name=\"demo\"} 0.0";
             assertThat(leader.body("/q/metrics")).contains("operator_sdk_", stage, "ringrift_operator_leads 1.0");
             assertThat(standby.body("/q/metrics"))
@@ -136,10 +137,11 @@ class PackagedOperatorIT {
         String home = api.newNamespace();
         String namespace = api.newNamespace();
         api.grantChartRights(home, List.of());
-        int port = FreePorts.take();
-        try (var operator = new PackagedOperator("seen", port, environment(home));
-                var cluster = new TestCluster(client, namespace, "demo")) {
+        try (var operator = new PackagedOperator("seen", FreePorts.take(), environment(home));
+                var cluster = new TestCluster(client, namespace, "demo");
+                var diskless = new TestCluster(client, namespace, "diskless")) {
             awaitReady(operator);
+            diskless.create("{stage: 4, replicas: 3, rollout: {verify: 0s}}").run(3);
             cluster.create("{stage: 0, replicas: 3, rollout: {soak: 0s, verify: 1s, automaticRollback: false}}")
                     .run(3);
             cluster.awaitCondition("Ready", "True");
@@ -147,13 +149,17 @@ class PackagedOperatorIT {
             cluster.edit("{stage: 1}");
             cluster.awaitStatus(
                     "the gate", status -> status.rollout().waitingFor().contains("NoFallback"));
-            Path said = Files.createTempFile("page", ".log");
-            Process look = new ProcessBuilder("../hack/page", "operator", "http://127.0.0.1:" + port)
-                    .redirectErrorStream(true)
-                    .redirectOutput(said.toFile())
-                    .start();
-            assertThat(look.waitFor()).as(() -> read(said)).isZero();
+            inBrowser(operator, "a roll-out with a fault");
         }
+    }
+
+    private static void inBrowser(PackagedOperator operator, String test) throws IOException, InterruptedException {
+        Path said = Files.createTempFile("page", ".log");
+        Process look = new ProcessBuilder("../hack/page", "operator", "http://127.0.0.1:" + operator.port, test)
+                .redirectErrorStream(true)
+                .redirectOutput(said.toFile())
+                .start();
+        assertThat(look.waitFor()).as(() -> read(said)).isZero();
     }
 
     @Test

@@ -13,6 +13,9 @@ public record UnavailableMember(
                         + " and only the operator gets no answer.")
         String state,
 
+        @JsonPropertyDescription("True if its agent answers the operator.")
+        Boolean answers,
+
         @JsonPropertyDescription("What is known of the cause.")
         String reason,
 

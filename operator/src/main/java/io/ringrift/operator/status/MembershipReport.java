@@ -74,8 +74,12 @@ final class MembershipReport {
         boolean notAccusedYet = absent.containsKey(member) && states.get(member).equals("ALIVE");
         String state = notAccusedYet ? UnavailableMember.UNREACHABLE : states.get(member);
         return reason(member)
-                .map(reason ->
-                        new UnavailableMember(member, state, reason, noticed.getOrDefault(member, now.toString())));
+                .map(reason -> new UnavailableMember(
+                        member,
+                        state,
+                        seen.report(member).isPresent(),
+                        reason,
+                        noticed.getOrDefault(member, now.toString())));
     }
 
     private Optional<String> reason(String member) {

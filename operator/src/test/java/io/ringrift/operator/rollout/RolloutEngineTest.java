@@ -503,6 +503,8 @@ class RolloutEngineTest {
         script.until(Phase.ROLLING_BACK);
         assertThat(script.last.message()).contains("stage 3, prepare", "n-1: Raft port 4321 is taken");
         script.until(Phase.DEGRADED);
+        assertThat(script.last.message()).startsWith("rolled back to stage 2: ").contains("(gate RaftAvailable)");
+        assertThat(script.last.gates()).extracting(Gate::name).doesNotContain(Gate.Name.RAFT_AVAILABLE);
         assertThat(script.last.state().stage()).isEqualTo(2);
         assertThat(script.last.assignment().base()).isEqualTo(Setting.of(2, script.voters));
         assertThat(script.story).contains("RollbackStarted", "RolledBack");

@@ -604,8 +604,9 @@ class StatusReportTest {
         assertThat(second.membership().unavailable())
                 .hasSize(3)
                 .contains(
-                        new UnavailableMember("demo-0", "UNREACHABLE", "over its quota", LATER.toString()),
-                        new UnavailableMember("demo-2", "UNREACHABLE", "has no pod with an agent", NOW.toString()));
+                        new UnavailableMember("demo-0", "UNREACHABLE", false, "over its quota", LATER.toString()),
+                        new UnavailableMember(
+                                "demo-2", "UNREACHABLE", false, "has no pod with an agent", NOW.toString()));
         assertThat(condition(second, "PodsUpdated").getMessage()).isEqualTo("No member has a pod.");
         assertThat(Transitions.between(first, second))
                 .extracting(Transition::reason)
@@ -622,6 +623,7 @@ class StatusReportTest {
                 .containsExactly(new UnavailableMember(
                         "demo-2",
                         "FAILED",
+                        true,
                         "its agent answers the operator, but the other members do not hear it",
                         NOW.toString()));
     }
