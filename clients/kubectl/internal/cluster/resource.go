@@ -80,6 +80,7 @@ type Spec struct {
 	Backup *struct{} `json:"backup"`
 	// AwaitReadiness is false where pods are unready on purpose; nil means true.
 	AwaitReadiness *bool `json:"awaitReadiness"`
+	// Security says whether the pods get a NetworkPolicy.
 	Security Security `json:"security"`
 	// WorkloadRef is set where the members are the pods of somebody else's workload.
 	WorkloadRef *WorkloadRef `json:"workloadRef"`

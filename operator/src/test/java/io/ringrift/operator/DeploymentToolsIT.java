@@ -90,7 +90,7 @@ class DeploymentToolsIT {
 
     @Test
     void commonMetadataAndTheServiceTypeComeAndGoWithoutARestart() {
-        cluster.create("{stage: 0, replicas: 3, consensus: {mode: raft}, security: {httpFrom: []},"
+        cluster.create("{stage: 0, replicas: 3, consensus: {mode: raft},"
                         + " backup: {schedule: '0 3 * * *', claimName: backups}}")
                 .run(3);
         cluster.nodes.control(cluster.port);

@@ -53,7 +53,7 @@ class NetworkPoliciesIT {
     void onlyIsolatedPodsGetAPolicyAndItAdmitsNoStranger() {
         policy("deny", "podSelector: {}");
         try (var _ = RunningOperator.withChartRights(api, namespace)) {
-            start("outside: {}");
+            start("outside: {}, security: {tls: true}");
             awaitOurPolicies("demo", "gpu.pool", "gpu.pool-peers");
             awaitOpen(8080);
             awaitOpen(cluster.port);

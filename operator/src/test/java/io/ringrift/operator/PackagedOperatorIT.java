@@ -288,7 +288,7 @@ class PackagedOperatorIT {
         try (var operator = new PackagedOperator("limited", FreePorts.take(), environment);
                 var blind = new TestCluster(client, withoutPods, "blind").create("{stage: 0, replicas: 1}");
                 var open = new TestCluster(client, withoutPolicies, "open")
-                        .create("{stage: 0, replicas: 1, security: {httpFrom: []}}")) {
+                        .create("{stage: 0, replicas: 1}")) {
             awaitReady(operator);
             blind.awaitCondition("Degraded", "True");
             assertThat(blind.condition("Degraded").getMessage()).contains("cannot list resource \"pods\"");

@@ -61,7 +61,7 @@ class PoolsIT {
         operator = RunningOperator.withChartRights(api, namespace);
         cluster = new TestCluster(api.client(), namespace, "demo")
                 .create(
-                        "{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}, security: {httpFrom: []}}")
+                        "{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}}")
                 .run(3);
         queue = cluster.nodes.queue();
         cluster.nodes.control(cluster.port);
