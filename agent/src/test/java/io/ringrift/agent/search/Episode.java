@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** Takes a new cluster through one schedule. docs/internals/fault-search.md lists the steps. */
@@ -23,7 +24,7 @@ final class Episode {
     private volatile Link trapped = new Link(Link.Layer.RAFT, 0, 1);
     private boolean layersChosen;
     private volatile long seed;
-    private volatile int stepNumber;
+    private final AtomicInteger stepNumber = new AtomicInteger();
     private volatile int stepOfTrap;
 
     Episode(Path directory, Journal journal) {
@@ -43,7 +44,7 @@ final class Episode {
             for (String step : schedule.split(";")) {
                 if (!journal.hasFailed()) {
                     journal.note("STEP " + step.strip());
-                    stepNumber++;
+                    stepNumber.incrementAndGet();
                     perform(new Step(step));
                 }
                 if (operator.stage().raftRuns() && !cluster.living().isEmpty()) {
@@ -132,9 +133,9 @@ final class Episode {
         List<Integer> nodes = switch (role) {
             case "all" -> cluster.members();
             case "leader" -> List.of(leader);
-            case "follower" -> anyExcept(operator.voters(), List.of(leader), stepNumber);
+            case "follower" -> anyExcept(operator.voters(), List.of(leader), stepNumber.get());
             case "acting" -> List.of(cluster.actingLeader().map(Run::node).orElse(leader));
-            case "other" -> anyExcept(cluster.members(), who("acting"), stepNumber);
+            case "other" -> anyExcept(cluster.members(), who("acting"), stepNumber.get());
             case "from" -> List.of(trapped.from());
             case "to" -> List.of(trapped.to());
             case "third" -> anyExcept(operator.voters(), List.of(trapped.from(), trapped.to()), stepOfTrap);
@@ -160,7 +161,7 @@ final class Episode {
         for (Run run : cluster.living()) {
             if (run.report().leads()) {
                 List<Integer> to = role.equals("follower")
-                        ? anyExcept(operator.voters(), List.of(run.node()), stepNumber)
+                        ? anyExcept(operator.voters(), List.of(run.node()), stepNumber.get())
                         : who(role);
                 run.raftLog().handOver(Optional.of(Cluster.name(to.getFirst())), Optional.empty());
             }
@@ -210,7 +211,7 @@ final class Episode {
     private void arm(Step step) {
         String target = step.word(4);
         disarm();
-        stepOfTrap = stepNumber;
+        stepOfTrap = stepNumber.get();
         network.arm(new Trap(
                 step.word(1),
                 step.number(2),
