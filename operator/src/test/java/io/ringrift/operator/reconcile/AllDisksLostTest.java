@@ -11,8 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /** All disks are lost: who has to acknowledge that, and what the agents and the user are told until then. */
 class AllDisksLostTest {
-    private static final String SPEC = "{stage: 4, replicas: 3, rollout: {soak: 0s, verify: 1s}, %s}";
-
     private SimulatedOperator operator;
 
     @Test
@@ -65,7 +63,7 @@ class AllDisksLostTest {
     }
 
     private String start(String fields) {
-        operator = new SimulatedOperator(SPEC.formatted(fields));
+        operator = new SimulatedOperator("{stage: 4, replicas: 3, rollout: {soak: 0s, verify: 1s}, " + fields + "}");
         operator.until(() -> operator.isSettled() && operator.status().holdsState());
         return operator.status().replicatedState().group();
     }
