@@ -9,13 +9,14 @@ const PICTURE = fileURLToPath(new URL("../docs/start/work.png", import.meta.url)
 async function photograph(page) {
   await page.locator("#sweep", { hasText: "left at" }).waitFor();
   await page.locator("#output", { hasText: /./ }).waitFor();
+  await page.locator("#item-title").blur();
   await page.evaluate(() => scrollTo(0, 0));
   await page.screenshot({ path: PICTURE });
 }
 
 const browser = await launch();
 try {
-  await visit(browser, process.argv[2] ?? "", photograph, { viewport: { width: 1280, height: 1120 } });
+  await visit(browser, process.argv[2] ?? "", photograph, { viewport: { width: 1280, height: 1300 } });
   console.log(PICTURE);
 } finally {
   await browser.close();

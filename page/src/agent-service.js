@@ -1,6 +1,6 @@
 // Whether the cluster serves, as one agent's status shows it. Pure.
 
-import { voting } from "./model.js";
+import { majority, voting } from "./model.js";
 
 const MOST_FAULTS = 3;
 
@@ -18,21 +18,24 @@ export const votersOf = (status) => (hasQueue(status) ? (status.swim_raft.raft.v
  * @returns {{service: import("./model.js").Service, alerts: string[]}}
  */
 export function serviceOf(status, { members, leader, work }) {
-  const { ok, text } = verdict(status, leader.id, work !== null);
+  const { ok, text } = verdict(status, members, leader.id, work !== null);
   const loss = status.swim_raft.raft.lost_state && !status.loss_problem ? LOSS : "";
   const alive = members.filter(({ voter, state }) => voter && state === "ALIVE").length;
   const faults = (status.faults ?? []).slice(0, MOST_FAULTS).map((/** @type {{message: string}} */ fault) => fault.message);
   return {
-    service: { ok, text: `${text} ${voting(hasQueue(status) ? votersOf(status) : null, alive)}` },
+    service: { ok, text: `${text} ${voting(hasQueue(status) ? votersOf(status) : null, alive)}`, off: !hasQueue(status) },
     alerts: [loss, status.storage_problem, ...faults].filter(Boolean),
   };
 }
 
 /**
  * An agent that is cut off cannot know about the others, so a bad verdict names its source.
- * @param {any} status @param {string | null} leader @param {boolean} readsWork whether the page could read the queue
+ * @param {any} status
+ * @param {readonly import("./model.js").Member[]} members
+ * @param {string | null} leader
+ * @param {boolean} readsWork whether the page could read the queue
  */
-function verdict(status, leader, readsWork) {
+function verdict(status, members, leader, readsWork) {
   const { available, data_lost: lost, lost_state: former, message = "Raft is not available." } = status.swim_raft.raft;
   const refuses = (/** @type {string} */ why) => ({
     ok: false,
@@ -40,6 +43,12 @@ function verdict(status, leader, readsWork) {
   });
   if (hasQueue(status) && !available) {
     return refuses(lost ? `The state is lost. ${message}` : message);
+  }
+  // A member that does not vote learns late that the leader is gone.
+  const voters = votersOf(status);
+  const failed = members.filter(({ id, state }) => state === "FAILED" && voters.includes(id)).length;
+  if (!status.replicated_state && failed > 0 && voters.length - failed < majority(voters)) {
+    return { ok: false, text: `Not serving, as ${status.node_id} sees it. Too many voters have failed.` };
   }
   if (hasQueue(status) && status.loss_problem) {
     return refuses(status.loss_problem);

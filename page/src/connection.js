@@ -21,6 +21,6 @@ export function heard(trouble) {
 function describe(trouble) {
   const cause = trouble === NO_ANSWER ? "" : ` (${trouble})`;
   return answeredAt
-    ? `No answer since ${clock(answeredAt)}${cause}. This page shows old data, and keeps trying.`
-    : `No answer yet${cause}. This page keeps trying.`;
+    ? `No answer since ${clock(answeredAt)}${cause}. The data is old. Retrying.`
+    : `No answer yet${cause}. Retrying.`;
 }

@@ -184,7 +184,7 @@ async function start() {
       );
     } else {
       new AgentSource(show, heard);
-      new WorkView(() => shown?.service?.ok ?? true);
+      new WorkView(() => shown?.service ?? { ok: true });
     }
   } catch (problem) {
     heard(String(/** @type {Error} */ (problem).message));

@@ -16,7 +16,7 @@
  */
 
 /** @typedef {{id: string | null, epoch: number, source: string | null}} Leader */
-/** @typedef {{ok: boolean, text: string}} Service whether the cluster serves, and who votes, in sentences */
+/** @typedef {{ok: boolean, text: string, off?: boolean}} Service whether the cluster serves, and who votes; off: its stage has no queue */
 /** @typedef {{name: string, verdict: Verdict, evidence: string}} Gate */
 /** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string}} Happening */
 /** @typedef {{id: string, type: string, status: string, node: string | null}} Work */

@@ -40,6 +40,7 @@ export async function until(what, holds) {
 export class Agent {
   /** @type {import("node:child_process").ChildProcess | null} */
   #process = null;
+  #generation = 0;
 
   /** @param {string} node @param {string} directory @param {number[]} ports @param {Record<string, string>} environment */
   constructor(node, directory, ports, environment) {
@@ -78,7 +79,13 @@ export class Agent {
     return (await fetch(this.url + path)).json();
   }
 
-  /** @param {string} method @param {string} path @param {object} body @returns {Promise<any>} */
+  /** Pushes keys as the operator does. They replace those that were pushed before. @param {Record<string, string>} keys */
+  configure(keys) {
+    const generation = ++this.#generation;
+    return this.change("PUT", "/config", { generation, keys: { RINGRIFT_CONFIG_GENERATION: String(generation), ...keys } });
+  }
+
+  /** @param {string} method @param {string} path @param {object | undefined} body @returns {Promise<any>} */
   async change(method, path, body, token = TOKEN) {
     const response = await fetch(this.url + path, {
       method,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until, withAgents } from "./agents.js";
-import { launch, visit } from "./browser.js";
+import { assertInView, launch, PHONE, visit } from "./browser.js";
 
 /** No leader is taken away because it had to wait for a processor. */
 const STAGE_4 = {
@@ -28,10 +28,7 @@ test("shows a ring as it works, goes to another stage and loses its leader", asy
         await seen.change("POST", "/work/claim", { node_id: switched.node });
         await page.locator("#work li", { hasText: `<b>train</b>` }).waitFor();
 
-        await switched.change("PUT", "/config", {
-          generation: 1,
-          keys: { RINGRIFT_CONFIG_GENERATION: "1", RINGRIFT_MEMBERSHIP_MODE: "swim", RINGRIFT_CONSENSUS_MODE: "hybrid" },
-        });
+        await switched.configure({ RINGRIFT_CONSENSUS_MODE: "hybrid" });
         await page.locator("#ladder .current", { hasText: "SWIM, Raft with Bully as fallback" }).waitFor();
 
         dying.kill();
@@ -43,6 +40,15 @@ test("shows a ring as it works, goes to another stage and loses its leader", asy
           return now.epoch > epoch && now.leader;
         });
         await page.locator("#leader", { hasText: next }).waitFor();
+        await page.locator("#service", { hasText: "Serving a leader, keys, work and locks. Voters: n-0, n-1, n-2 (2 alive, 2 needed)." }).waitFor();
+
+        switched.kill();
+        await page.locator("#service.bad", { hasText: /^Not serving.*majority.*\(1 alive, 2 needed\)/ }).waitFor();
+        for (const { node } of [dying, switched]) {
+          await page.locator("#banner .down", { hasText: new RegExp(`${node}.* (failed|suspected) since \\d.*: \\w`) }).waitFor();
+        }
+        await page.setViewportSize(PHONE);
+        await assertInView(page, "#banner");
       });
     });
   } finally {

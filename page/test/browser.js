@@ -15,13 +15,17 @@ const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const LEAKED = "leaked value: ";
 
 export const PHONE = { width: 360, height: 740 };
+export const LAPTOP = { width: 1280, height: 800 };
 export const DESKTOP = { width: 1280, height: 900 };
+
+/** The browser resolves this name to loopback, but agents do not take it for their own pod. */
+export const OTHER_HOST = "agent.test";
 
 /** Root may not have the sandbox, and CI is root. What runs here is ours. */
 export const launch = () =>
   chromium.launch({
     executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-    args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
+    args: [`--host-resolver-rules=MAP ${OTHER_HOST} 127.0.0.1`, "--no-proxy-server", ...(process.getuid?.() === 0 ? ["--no-sandbox"] : [])],
   });
 
 /**
@@ -104,3 +108,23 @@ export async function assertFits(page) {
   const [wide, room] = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
   assert.ok(/** @type {number} */ (wide) <= /** @type {number} */ (room), `${wide} pixels wide where there are ${room}`);
 }
+
+/** Panels that load later may move it, so this waits until it is there. @param {Page} page @param {string} selector */
+export async function assertInView(page, selector) {
+  const end = Date.now() + PATIENCE_MS;
+  const room = page.viewportSize()?.height ?? 0;
+  for (;;) {
+    const box = await page.locator(selector).boundingBox();
+    if (box && box.height > 0 && box.y > -1 && box.y + box.height < room + 1) {
+      return;
+    }
+    assert.ok(Date.now() < end, `${selector} is at ${JSON.stringify(box)}, out of ${room} pixels`);
+    await page.waitForTimeout(50);
+  }
+}
+
+/** Saves the wait for the next refresh: a page asks at once when its tab is shown again. @param {Page} page */
+export const refresh = (page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+
+/** The text of the element that has the focus. @param {Page} page */
+export const focused = (page) => page.evaluate(() => document.activeElement?.textContent);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
 import { after, before, test } from "node:test";
-import { assertAccessible, assertFits, DESKTOP, launch, PHONE, visit } from "./browser.js";
+import { assertAccessible, assertFits, assertInView, DESKTOP, LAPTOP, launch, PHONE, refresh, visit } from "./browser.js";
 import { agentStatus, operatorDocuments, serve, why } from "./served.js";
 
 /** @typedef {import("./served.js").Served} Served */
@@ -188,6 +188,37 @@ test("an event among a thousand members costs what it changes", async () => {
       assert.ok(changes > 0 && changes < 10, `${changes} changes`);
       await page.getByLabel("Find a member").fill("demo-777");
       await page.locator("#member h3", { hasText: "demo-777" }).waitFor();
+    }),
+  );
+});
+
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`a tap on a name brings the member's details into view, at ${viewport.width} pixels`, async () => {
+    await serving(operatorDocuments("did not answer"), ({ url }) =>
+      visit(
+        browser,
+        url,
+        async (page) => {
+          await page.locator("#ring text", { hasText: "demo-0" }).tap();
+          await page.locator("#member h3", { hasText: "demo-0" }).waitFor();
+          await assertInView(page, "#member");
+        },
+        { viewport, hasTouch: true },
+      ),
+    );
+  });
+}
+
+test("the operator's page loads at a malformed address, and marks its data as old when the operator is gone", async () => {
+  await serving(operatorDocuments("did not answer"), ({ url, close }) =>
+    visit(browser, `${url}#100%`, async (page) => {
+      await page.getByRole("link", { name: "default/demo" }).click();
+      await page.locator("#name", { hasText: "default/demo" }).waitFor();
+      close();
+      await refresh(page);
+      await page.locator("#silence", { hasText: /^No answer since \d[^(]*$/ }).waitFor();
+      assert.match(await page.locator("header").innerText(), /Last known: 4 of 5/);
+      assert.ok(await page.locator("#ring").isVisible());
     }),
   );
 });

@@ -3,8 +3,9 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { describeProgress, formatRate, hashOf, selectionOf, terminalText } from "../src/work/model.js";
 import { describeSweep, formatBytes, largestHolder, listed, stateOf } from "../src/work/sweep-model.js";
-import { TOKEN, until, withAgents } from "./agents.js";
+import { until, withAgents } from "./agents.js";
 import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
+import { logIn, useWhileItChanges } from "./work-changes.js";
 
 /** @typedef {import("./agents.js").Agent} Agent */
 /** @typedef {import("playwright-core").Page} Page */
@@ -115,6 +116,9 @@ async function findFailure(page, agent) {
 
   await page.goto(`${agent.url}/ui#work?id=gone`);
   await page.locator("#item-facts", { hasText: "There is no work gone" }).waitFor();
+  await page.goto(`${agent.url}/ui#work?sweep=..&id=stats&100%`);
+  await page.locator("#item-facts", { hasText: "There is no work stats" }).waitFor();
+  await page.locator("#sweep", { hasText: "There is no sweep of this name" }).waitFor();
 }
 
 /** @param {Page} page @param {Agent} agent */
@@ -154,21 +158,7 @@ async function followSweep(page, agent) {
   await page.unrouteAll();
 }
 
-/** The agent trusts loopback, so the refusal that other callers get is made here. @param {Page} page */
-async function logIn(page) {
-  await page.route(/\/work/, (route) =>
-    route.request().headers().authorization === `Bearer ${TOKEN}` ? route.continue() : route.fulfill({ status: 401, json: { error: "Reads are protected" } }),
-  );
-  await page.reload();
-  await page.locator("#login").waitFor();
-  assert.equal(await page.locator("#items tr").count(), 0);
-  await page.getByLabel("Token").fill(TOKEN);
-  await page.getByRole("button", { name: "Show work" }).click();
-  await page.locator("#items tr").first().waitFor();
-  await page.locator("#login").waitFor({ state: "hidden" });
-}
-
-test("leads from 40,000 work items to why one of them failed, and only reads", async () => {
+test("leads from 40,000 work items to why one of them failed, can be used while it changes, and only reads", async () => {
   const browser = await launch();
   try {
     await withAgents(1, ONE_VOTER, async ([agent]) => {
@@ -180,7 +170,8 @@ test("leads from 40,000 work items to why one of them failed, and only reads", a
         await findFailure(page, agent);
         await findOutsideWorker(page, agent);
         await followSweep(page, agent);
-        await logIn(page);
+        await logIn(browser, agent);
+        await useWhileItChanges(page, agent);
         assert.deepEqual([...methods], ["GET"]);
       });
     });

@@ -37,6 +37,12 @@ def test_a_sweep_is_selected_by_its_name(
 
     assert len(list(client.work.list(sweep=work_type))) == 3
     assert "0/3" in command("work", "sweeps", "--sweep", work_type)
+    claim = client.request("POST", "/work/claim", body={"node_id": "gpu-1", "work_types": [work_type]})
+    listed = command("work", "sweeps")
+    assert "IN_PROGRESS" in listed
+    assert "RUNNING" not in listed, "a claimed item does not run yet"
+    (item,) = claim["items"]
+    client.request("POST", f"/work/{item['work_id']}/release", body={"node_id": "gpu-1", "attempt": item["attempt"]})
     assert work_type in [one["name"] for one in json.loads(command("work", "sweeps", "--json"))]
     assert command("ui", "--no-browser", "--sweep", work_type).endswith(f"#work?sweep={work_type}\n")
     assert f"Did you mean {work_type!r}" in command("work", "delete", "--sweep", work_type[:-1], status=1)

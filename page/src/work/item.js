@@ -37,8 +37,10 @@ export class ItemPanel {
     }
     set(find("close-item"), { href: hashOf({ ...selection, id: "" }) });
     // An item that was deleted or forgotten is no problem of the view, so its message stands in the panel.
-    const item = await ask(`work/${encoded(id)}?consistency=stale`).catch((/** @type {Error} */ problem) =>
-      problem.cause === 404 || problem.cause === 400 ? problem.message : Promise.reject(problem),
+    const item = await ask(`work/${encoded(id)}?consistency=stale`).then(
+      // An id such as ".." or "stats" leads to another route.
+      (answer) => (answer.work_id === id ? answer : `There is no work ${id}.`),
+      (/** @type {Error} */ problem) => (problem.cause === 404 || problem.cause === 400 ? problem.message : Promise.reject(problem)),
     );
     const opened = id !== this.#id;
     this.#id = id;
@@ -83,7 +85,7 @@ export class ItemPanel {
     this.#id = "";
     find("item").hidden = true;
     if (wasOpen && (hadFocus || document.activeElement === document.body)) {
-      /** @type {HTMLElement | null} */ (row ?? find("items").closest("[tabindex]"))?.focus();
+      (row ?? find("item-list")).focus();
     }
   }
 }

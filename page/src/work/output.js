@@ -4,6 +4,7 @@ import { element, find, part } from "../dom.js";
 import { ask, encoded, NO_ANSWER } from "../net.js";
 import { hasSelection } from "../patch.js";
 import { formatCount, queryOf, terminalText } from "./model.js";
+import { isOff } from "./refusals.js";
 
 /** @typedef {{text: string} | {note: string}} Section the job's own text, or a remark of the page */
 
@@ -42,13 +43,15 @@ export class OutputPanel {
     const output = await ask(`work/${encoded(id)}/output${queryOf({ attempt })}`).catch((/** @type {Error} */ problem) => problem);
     if (output instanceof Error) {
       const kept = attempt === this.#shown.attempt ? this.#shown.sections : [];
-      const why = output.message === NO_ANSWER ? "the agent does not answer" : output.message;
+      const why = output.message === NO_ANSWER ? "the agent does not answer" : isOff(output) ? "the queue is off" : output.message;
       this.#sections([...kept, { note: `[${kept.length > 0 ? "Newer output" : "The output"} cannot be read: ${why}]` }]);
       return;
     }
     const wanted = this.#choice.value;
     this.#options(output.attempts);
-    this.#choice.value = wanted;
+    if (this.#choice.value !== wanted) {
+      this.#choice.value = wanted;
+    }
     find("output-choice").hidden = wanted === "" && output.attempts.every((/** @type {number} */ each) => each === output.attempt);
     const follows = this.#box.scrollHeight - this.#box.scrollTop - this.#box.clientHeight < FOLLOW_PIXELS;
     this.#shown = { attempt, sections: sectionsOf(output) };

@@ -13,8 +13,10 @@ export async function offNote() {
   return `The queue is suspended, with ${last.pending} pending and ${held} in progress. ${rule}`;
 }
 
+export const OFF = Object.assign(new Error("The queue is off."), { code: "RAFT_DISABLED" });
+
 /** @param {import("../net.js").Refusal} problem */
-export const isOff = (problem) => problem.code === "RAFT_DISABLED";
+export const isOff = (problem) => problem.code === OFF.code;
 
 /** @param {import("../net.js").Refusal} problem */
 export async function explain(problem) {

@@ -57,4 +57,7 @@ async function pausedTypes(sweeps) {
 
 /** @param {string} name @returns {Promise<Sweep | null>} */
 const one = (name) =>
-  ask(`work-sweeps/${encoded(name)}?consistency=stale`).catch((/** @type {Error} */ problem) => (problem.cause === 404 ? null : Promise.reject(problem)));
+  ask(`work-sweeps/${encoded(name)}?consistency=stale`).then(
+    (record) => (record.name === name ? record : null),
+    (/** @type {Error} */ problem) => (problem.cause === 404 ? null : Promise.reject(problem)),
+  );

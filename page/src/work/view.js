@@ -8,7 +8,7 @@ import { Login } from "./login.js";
 import { hashOf, selectionOf, STATUSES } from "./model.js";
 import { OutsideWorkers } from "./outside.js";
 import { Overview } from "./overview.js";
-import { explain, isOff } from "./refusals.js";
+import { explain, isOff, OFF } from "./refusals.js";
 import { SweepList } from "./sweep-list.js";
 import { SweepRecords } from "./sweep-records.js";
 import { ItemTable } from "./table.js";
@@ -24,22 +24,17 @@ export class WorkView {
   #item = new ItemPanel(() => this.#refreshNow());
   #panels = [new SweepList(), this.#overview, new OutsideWorkers(), new ItemTable(() => this.#refreshNow()), this.#item];
   #readAt = "";
-  #serves;
+  #service;
   #refreshNow;
 
-  /** @param {() => boolean} serves whether the cluster has a leader that takes requests */
-  constructor(serves) {
-    this.#serves = serves;
+  /** @param {() => {ok: boolean, off?: boolean}} service what the agent's status says */
+  constructor(service) {
+    this.#service = service;
     this.#refreshNow = repeat(() => this.#refresh());
     this.#field("status").append(...STATUSES.map((status) => element("option", {}, status)));
     this.#form.addEventListener("input", () => this.#takeFilter());
     this.#form.addEventListener("submit", (event) => event.preventDefault());
-    find("work-panels").addEventListener("click", ({ target }) => {
-      // A link to the item that is open already may not change the address.
-      if (target instanceof HTMLAnchorElement && selectionOf(target.hash)?.id === selectionOf(location.hash)?.id) {
-        this.#item.reveal();
-      }
-    });
+    find("work-panels").addEventListener("click", ({ target }) => target instanceof HTMLAnchorElement && this.#follow(target));
     addEventListener("hashchange", () => this.#takeAddress());
     find("views").hidden = false;
     this.#takeAddress();
@@ -48,6 +43,18 @@ export class WorkView {
   /** @param {string} name */
   #field(name) {
     return /** @type {HTMLInputElement} */ (this.#form.elements.namedItem(name));
+  }
+
+  /** Brings into view what a link selects. @param {HTMLAnchorElement} link */
+  #follow(link) {
+    const wanted = selectionOf(link.hash);
+    if (wanted?.id && wanted.id === selectionOf(location.hash)?.id) {
+      // The item is open already, and the address may not even change.
+      this.#item.reveal();
+    } else if (wanted?.status && !wanted.id && link.id !== "close-item") {
+      find("item-list").focus({ preventScroll: true });
+      find("items-title").scrollIntoView({ block: "center" });
+    }
   }
 
   #takeAddress() {
@@ -87,13 +94,17 @@ export class WorkView {
   /** @param {import("./model.js").Selection} selection @returns {Promise<Error | undefined>} what kept a panel from being refreshed */
   async #show(selection) {
     const sweeps = await this.#records.read(selection);
+    if (this.#service().off) {
+      // A voter in shadow mode still answers from its copy.
+      return OFF;
+    }
     if (selection.sweep && !sweeps.supported) {
       // With older agents, a sweep is only a prefix.
       location.replace(hashOf({ ...selection, sweep: "", prefix: `${selection.sweep}-` }));
       return;
     }
     find("work-panels").hidden = false;
-    const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#serves())));
+    const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service().ok)));
     return results.find((result) => result.status === "rejected")?.reason;
   }
 
@@ -102,7 +113,7 @@ export class WorkView {
     find("work-panels").classList.toggle("old", problem !== undefined);
     if (problem === undefined) {
       this.#readAt = new Date().toISOString();
-      write(find("work-problem"), this.#serves() ? "" : "No work starts or ends now. This is the last state that a voter knows.");
+      write(find("work-problem"), this.#service().ok ? "" : "No work starts or ends now. This is the last state that a voter knows.");
     } else if (needsToken(problem)) {
       find("work-panels").hidden = true;
       write(find("work-problem"), "");

@@ -11,13 +11,16 @@ from .commands import Arguments, add_command, shows
 from .selection import add_filters
 from .tables import fields, table
 
-_COLUMNS = "sweep work_type ended pending running failed cancelled forgotten deleted held bytes pinned state".split()  # noqa: SIM905
+_COLUMNS = (  # noqa: SIM905
+    "sweep work_type ended pending in_progress failed cancelled forgotten deleted held bytes pinned state"
+).split()
 
 
 def add_to(actions: Any) -> None:
     listing = add_command(actions, "sweeps", "List sweeps with their progress and memory use", shows(_list, _table))
     listing.epilog = (
-        "HELD results wait for a collector. PINNED bytes cannot be forgotten: unfinished items and held results."
+        "IN_PROGRESS items are claimed or running. HELD results wait for a collector. "
+        "PINNED bytes cannot be forgotten: unfinished items and held results."
     )
     listing.add_argument("--sweep", metavar="NAME", help="show only this sweep")
     counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
@@ -39,11 +42,10 @@ def _table(records: Sequence[SweepRecord]) -> str:
 
 def _row(record: SweepRecord) -> dict[str, Any]:
     total = f"{record.submitted}+" if record.size is None else record.size
-    counts = {
-        name: getattr(record, name) or None for name in ("pending", "running", "failed", "cancelled", "deleted", "held")
-    }
+    counts = {name: getattr(record, name) or None for name in ("pending", "failed", "cancelled", "deleted", "held")}
     return {
         **counts,
+        "in_progress": record.running or None,
         "sweep": record.name,
         "work_type": record.work_type,
         "ended": f"{record.completed + record.failed + record.cancelled}/{total}",
@@ -60,7 +62,7 @@ def _state(record: SweepRecord) -> str:
     if record.behind and record.pending and not record.reading:
         return "needs a collector"
     if record.pending or record.running:
-        return "running" if record.running else "waiting"
+        return "in progress" if record.running else "waiting"
     return "submitted in part"
 
 

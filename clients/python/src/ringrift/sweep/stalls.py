@@ -64,7 +64,7 @@ class StallReporter:
         if first and not running:
             self._say_reason(first, counts["pending"])
         elif running and not (self._progress.done or self._progress.is_shown):
-            state = f"{running:,} running, {counts['pending']:,} pending"
+            state = f"{running:,} in progress, {counts['pending']:,} pending"
             self.say_once("running", f"No result yet: {state}. To see more: ringrift work list {chosen.options}")
 
     def _say_error(self, work_id: str, error: object) -> None:
