@@ -4,6 +4,7 @@ import { element } from "./dom.js";
 import { STATES } from "./model.js";
 import { address } from "./operator.js";
 import { mark } from "./ring.js";
+import { STATUSES } from "./work/model.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./operator.js").Brief} Brief */
@@ -43,7 +44,9 @@ export function queue({ work, pieces, workNote, waits = [] }) {
   if (work === null) {
     return [element("p", {}, workNote), ...notes];
   }
-  const counts = Object.entries(work).filter(([status]) => status !== "total");
+  const counts = Object.entries(work)
+    .filter(([status]) => status !== "total")
+    .sort(([a], [b]) => STATUSES.indexOf(a) - STATUSES.indexOf(b));
   return [
     element("dl", {}, ...counts.map(([status, n]) => element("div", {}, element("dt", {}, status), element("dd", {}, String(n))))),
     element(

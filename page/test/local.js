@@ -19,16 +19,16 @@ const file = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
  */
 
 /**
- * Runs the cluster of samples/demo.yaml while it is used.
+ * Runs a cluster while it is used.
  * @param {number} stage @param {number} replicas @param {(local: Local) => Promise<void>} use
  */
-export async function withLocal(stage, replicas, use) {
+export async function withLocal(stage, replicas, use, manifest = file("samples/demo.yaml")) {
   const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
   const program = spawn(java, [
     `@${file("clients/local/src/ringrift_local/local.jvm")}`,
     `-Dringrift.agent.jar=${file("agent/target/ringrift-agent.jar")}`,
     ...["-cp", file("operator/target/ringrift-operator.jar"), "io.ringrift.operator.local.LocalMain"],
-    ...["--file", file("samples/demo.yaml"), "--port", "0", "--stage", String(stage), "--replicas", String(replicas)],
+    ...["--file", manifest, "--port", "0", "--stage", String(stage), "--replicas", String(replicas)],
   ]);
   const ended = once(program, "exit");
   let printed = "";
