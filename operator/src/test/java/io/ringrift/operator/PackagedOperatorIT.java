@@ -287,8 +287,7 @@ class PackagedOperatorIT {
                 "QUARKUS_OPERATOR_SDK_CONTROLLERS_RINGRIFTCLUSTER_NAMESPACES", withoutPods + "," + withoutPolicies);
         try (var operator = new PackagedOperator("limited", FreePorts.take(), environment);
                 var blind = new TestCluster(client, withoutPods, "blind").create("{stage: 0, replicas: 1}");
-                var open = new TestCluster(client, withoutPolicies, "open")
-                        .create("{stage: 0, replicas: 1}")) {
+                var open = new TestCluster(client, withoutPolicies, "open").create("{stage: 0, replicas: 1}")) {
             awaitReady(operator);
             blind.awaitCondition("Degraded", "True");
             assertThat(blind.condition("Degraded").getMessage()).contains("cannot list resource \"pods\"");

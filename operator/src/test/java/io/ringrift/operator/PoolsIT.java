@@ -60,8 +60,7 @@ class PoolsIT {
         api.grantChartRights(namespace, List.of(namespace));
         operator = RunningOperator.withChartRights(api, namespace);
         cluster = new TestCluster(api.client(), namespace, "demo")
-                .create(
-                        "{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}}")
+                .create("{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}}")
                 .run(3);
         queue = cluster.nodes.queue();
         cluster.nodes.control(cluster.port);

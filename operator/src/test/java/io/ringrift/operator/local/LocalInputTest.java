@@ -23,7 +23,7 @@ class LocalInputTest {
     void theDemoAppliesWithoutWhatNeedsKubernetes() {
         Manifest demo = new ManifestFile(Path.of("../samples/demo.yaml")).read();
 
-        assertThat(demo.ignored()).contains("spec.security", "spec.agent.resources");
+        assertThat(demo.ignored()).containsExactly("spec.agent.resources");
         assertThat(demo.resource(1).memberNames()).hasSize(5);
     }
 
