@@ -59,6 +59,10 @@ class SafeDefaultsIT {
 
             ring.walkTo(4);
             long epoch = ring.epoch();
+            // Voters that can still say goodbye leave the group one by one, and no majority is lost.
+            Faults faults = kubernetes.assumeFaults();
+            faults.cutOff(ring.pod("demo-0"));
+            faults.cutOff(ring.pod("demo-1"));
             ring.kubectl("delete", "pod", "demo-0", "demo-1", "--force").ok();
             eventually("a leader after the loss of two voters")
                     .until(() -> ring.epoch() > epoch && isTrue(ring, "Ready") && isTrue(ring, "LeaderElected"));
