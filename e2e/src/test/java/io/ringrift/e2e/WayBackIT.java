@@ -19,15 +19,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A rollback with a typo and a wrong image, without volumes. Our StatefulSet and an adopted one take each step together. */
+/**
+ * A rollback with a typo and a wrong image. Our StatefulSet and an adopted one take each step together. A job keeps one
+ * of our pods, and a state that is still in emptyDirs keeps all adopted ones.
+ */
 @Tag("long")
 @OnKubernetes
 @Order(4)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WayBackIT {
     private static final String NAMESPACE = "way-back";
-    private static final String COMMON =
-            "stage: 4, ephemeralState: true, rollout: {verify: 1s}, agent: {resources: {requests: {cpu: 50m}}}";
+    private static final String COMMON = "stage: 4, rollout: {verify: 1s}, agent: {resources: {requests: {cpu: 50m}}}";
     private static final String WRONG = "none.invalid/none:1";
     /** Another name of the same image, which the nodes have. */
     private static final String REPAIRED = "docker.io/" + Release.image("agent");
@@ -63,10 +65,11 @@ class WayBackIT {
                 kubernetes,
                 NAMESPACE,
                 "ours",
-                "{" + COMMON + ", work: {holdDrains: true, finishWithin: 12h}, template: {spec: {containers: [{"
+                "{" + COMMON + ", storage: {size: 1Gi}, work: {holdDrains: true, finishWithin: 12h},"
+                        + " template: {spec: {containers: [{"
                         + Fleet.WORKER + "}]}}}");
         kubernetes.kubectlWith(THEIRS, "apply", "-n", NAMESPACE, "-f", "-").ok();
-        adopted = ours.beside("theirs", "{" + COMMON + ", workloadRef: {name: theirs}}");
+        adopted = ours.beside("theirs", "{" + COMMON + ", ephemeralState: true, workloadRef: {name: theirs}}");
         clusters.putAll(Map.of("ours", ours, "theirs", adopted));
         awaitRolledOut();
     }
@@ -91,7 +94,7 @@ class WayBackIT {
                 "a running job",
                 cluster -> assertThat(job(cluster).path("status").asText()).isEqualTo("running"));
         String busy = job(ours).path("claimed_by").asText();
-        List<String> before = uids();
+        List<String> before = keptUids(busy);
 
         patchBoth("{agent: {resources: {limits: {memory: 512m}}}}");
         awaitMessage("SpecAccepted", "512m");
@@ -101,8 +104,7 @@ class WayBackIT {
                 .forEach(name -> stage(name, 0, "--wait", "--timeout=60s").ok());
         assertThat(stage("ours", 1).err()).contains("512m");
 
-        // Both get volumes, so their pods must stay until the state can move there.
-        ours.patch("{storage: {size: 1Gi}}");
+        // With a volume on its way, the pods must stay until the state can move there.
         adopted.patch("{workloadRef: {stateVolume: data}}");
         patchBoth("{stage: 0, agent: {image: '" + WRONG + "', resources: {limits: null}}}");
         awaitMessage("Degraded", "image " + WRONG);
@@ -114,9 +116,12 @@ class WayBackIT {
                             pod.getStatus().getInitContainerStatuses().getFirst();
                     assertThat(pod.getSpec().getInitContainers().getFirst().getImage())
                             .isEqualTo(REPAIRED);
-                    assertThat(agent.getReady() && agent.getRestartCount() > 0).isTrue();
+                    assertThat(agent.getReady()).isTrue();
+                    if (before.contains(pod.getMetadata().getUid())) {
+                        assertThat(agent.getRestartCount()).isPositive();
+                    }
                 }));
-        assertThat(uids()).isEqualTo(before);
+        assertThat(keptUids(busy)).isEqualTo(before);
         assertThat(kubernetes.plugin("status", "theirs", "-n", NAMESPACE).out()).contains("StateCopy");
 
         patchBoth("{stage: 4}");
@@ -208,9 +213,8 @@ class WayBackIT {
                 (name, cluster) -> eventually(what + " of " + name).untilAsserted(() -> check.accept(cluster)));
     }
 
-    private List<String> uids() {
-        return clusters.values().stream()
-                .flatMap(cluster -> cluster.pods().stream())
+    private List<String> keptUids(String busy) {
+        return Stream.concat(Stream.of(ours.pod(busy)), adopted.pods().stream())
                 .map(pod -> pod.getMetadata().getUid())
                 .sorted()
                 .toList();
