@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import ctypes
-import inspect
 import logging
 import os
 import signal
@@ -53,14 +52,11 @@ class Run:
 
 
 def leading(cluster: Any) -> Run:
-    """Before 0.5.0, a program with `Client` had to ask the agent for the epoch."""
-    return Run(lambda: cluster.epoch if hasattr(cluster, "epoch") else cluster.leader().epoch)
+    return Run(lambda: cluster.epoch)
 
 
 def lead(start: Callable[[ringrift.Client], Any], **options: Any) -> None:
-    """Leaves out the options that an older client lacks."""
-    known = inspect.signature(ringrift.Client.lead).parameters
-    ringrift.Client().lead(start, grace=GRACE, **{name: value for name, value in options.items() if name in known})
+    ringrift.Client().lead(start, grace=GRACE, **options)
 
 
 def work_and_flush(cluster: ringrift.Client) -> None:
@@ -150,12 +146,6 @@ def python_coroutine() -> None:
     lead(start)
 
 
-def since_0_6(shape: Callable[[], None]) -> Callable[[], None]:
-    """Older clients lack handles, or are known to fail in this shape. Their pods run a plain loop instead."""
-    return shape if hasattr(ringrift.Client, "start_leader") else python_loop
-
-
-@since_0_6
 def python_uvicorn() -> None:
     import fastapi
     import uvicorn
@@ -181,7 +171,6 @@ def wsgi_app() -> Any:
     return demo_app
 
 
-@since_0_6
 def python_gunicorn() -> None:
     from gunicorn.app.wsgiapp import run
 
@@ -189,7 +178,6 @@ def python_gunicorn() -> None:
     run()
 
 
-@since_0_6
 def python_django() -> None:
     import django
     from django.conf import settings
@@ -209,7 +197,6 @@ def python_django() -> None:
     Command().run_from_argv(["manage.py", "work"])
 
 
-@since_0_6
 def python_daemon_thread() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     threading.Thread(target=lead, args=(run_writer,), daemon=True).start()
@@ -217,7 +204,6 @@ def python_daemon_thread() -> None:
         time.sleep(STEP_SECONDS)
 
 
-@since_0_6
 def python_wait_for() -> None:
     async def start(cluster: ringrift.AsyncClient) -> None:
         await asyncio.wait_for(asyncio.to_thread(run_writer, cluster), 3600)
@@ -225,7 +211,6 @@ def python_wait_for() -> None:
     asyncio.run(ringrift.AsyncClient().lead(start, grace=GRACE))
 
 
-@since_0_6
 def python_logging() -> None:
     class SlowHandler(logging.Handler):
         """Its lock is nearly always held or waited for, at little cost in CPU."""
@@ -252,7 +237,6 @@ def python_logging() -> None:
     lead(start)
 
 
-@since_0_6
 def python_stall() -> None:
     def start(cluster: ringrift.Client) -> None:
         ctypes.PyDLL(None).sleep(3)  # This call holds the GIL.

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Half a minute of what {@code bench/run history} does for hours, and an upgrade under the same clients. Needs root, for networks of its own. */
 @Tag("root")
@@ -62,31 +61,24 @@ class HistoryIT {
 
     /** Once down through the stages; {@code -Dringrift.upgrades=2} goes up again, so that each stage sees both directions. */
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {"first", "last"})
-    void agentsAreReplacedByAnotherVersionAndBackAtEveryStage(String release) throws Exception {
+    @Test
+    void agentsAreReplacedByAnotherVersionAndBackAtEveryStage() throws Exception {
         String rounds = System.getProperty("ringrift.upgrades", "1");
-        run(
-                Long.parseLong(rounds) * 300,
-                "--beside",
-                ReleasedVersion.agentJar(release).toString(),
-                "--upgrades",
-                rounds);
+        run(Long.parseLong(rounds) * 300, "--beside", ReleasedVersion.agentJar().toString(), "--upgrades", rounds);
     }
 
     /** The long form: agents of both versions under every fault, each start in one of them. */
-    @ParameterizedTest
-    @ValueSource(strings = {"first", "last"})
+    @Test
     @Tag("long")
     @EnabledIfSystemProperty(named = "ringrift.upgrades.seconds", matches = "\\d+")
-    void agentsOfBothVersionsUnderFaults(String release) throws Exception {
+    void agentsOfBothVersionsUnderFaults() throws Exception {
         String seconds = System.getProperty("ringrift.upgrades.seconds");
         run(
                 Long.parseLong(seconds),
                 "--seconds",
                 seconds,
                 "--beside",
-                ReleasedVersion.agentJar(release).toString());
+                ReleasedVersion.agentJar().toString());
     }
 
     @Test

@@ -56,7 +56,7 @@ final class HistoryRun {
     }
 
     /**
-     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}, {@code --tls off} (implied by {@code --beside}). Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
+     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}, {@code --tls off}. Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
      * or in the present one, by chance; with {@code --upgrades N} as well nothing is broken, and all are replaced by the other version at every stage, N times.
      */
     public static void main(String[] arguments) throws Exception {
@@ -82,12 +82,13 @@ final class HistoryRun {
         if (rounds > 0 && versions.size() < 2) {
             throw new IllegalArgumentException("--upgrades needs the other version: --beside JAR");
         }
-        System.exit(new HistoryRun(seed, length, versions, rounds, tls && versions.size() == 1).run() ? 0 : 1);
+        System.exit(new HistoryRun(seed, length, versions, rounds, tls).run() ? 0 : 1);
     }
 
     private boolean run() throws Exception {
         System.out.printf(
-                "seed %d, %d agents, %d clients, TLS %s%n", seed, AGENTS, CLIENTS + queueClients(), tls ? "on" : "off");
+                "seed %d, %d agents, %d clients, TLS %s%n",
+                seed, AGENTS, CLIENTS + QueueWorkload.CLIENTS, tls ? "on" : "off");
         Path root = Files.createTempDirectory("ringrift-history");
         SplittableRandom random = new SplittableRandom(seed);
         try (Namespaces networks = new Namespaces(AGENTS);
@@ -103,9 +104,9 @@ final class HistoryRun {
                 Workload client = workload("c" + i, cluster.agents(), random);
                 threads.add(start(client));
             }
-            // These have a generator of their own, so that a seed gives the same faults with and without them.
+            // These have a generator of their own, so that their number does not change a seed's faults.
             SplittableRandom queueRandom = new SplittableRandom(~seed);
-            for (int i = 0; i < queueClients(); i++) {
+            for (int i = 0; i < QueueWorkload.CLIENTS; i++) {
                 StateClient client = new StateClient(cluster.agents(), queueRandom.split());
                 threads.add(start(new QueueWorkload(i, client, queueRandom.split(), this::chapter, counts)));
             }
@@ -133,23 +134,12 @@ final class HistoryRun {
         }
     }
 
-    /** Released agents lack some of the queue's routes, and going back to them drops holds and the feed. */
-    private int queueClients() {
-        return versions.size() == 1 ? QueueWorkload.CLIENTS : 0;
-    }
-
-    private List<String> neverAcknowledged() {
-        return queueClients() > 0 ? counts.never(QueueClient.KINDS) : List.of();
-    }
-
     private void configure(List<AgentProcess> agents) throws IOException, GeneralSecurityException {
         if (tls) {
             HistoryTls.enable(agents);
         }
-        if (queueClients() > 0) {
-            // A hold proves something only where items without one are forgotten.
-            agents.forEach(agent -> agent.configure(Map.of("RINGRIFT_WORK_KEEP_FAILED", "1s")));
-        }
+        // A hold proves something only where items without one are forgotten.
+        agents.forEach(agent -> agent.configure(Map.of("RINGRIFT_WORK_KEEP_FAILED", "1s")));
     }
 
     /** Upgrades begin with the other version. */
@@ -158,7 +148,7 @@ final class HistoryRun {
     }
 
     private Runnable nemesis(HistoryCluster cluster, Namespaces networks, SplittableRandom random) {
-        PlannedChanges changes = new PlannedChanges(cluster, counts, versions.size() == 1, violations::add);
+        PlannedChanges changes = new PlannedChanges(cluster, counts, violations::add);
         Nemesis nemesis = new Nemesis(cluster, networks, random, counts, changes, this::goesOn);
         return () -> nemesis.run(() -> StaleLeader.inject(cluster, networks, this::chapter, counts, random.split()));
     }
@@ -200,7 +190,7 @@ final class HistoryRun {
     private boolean isEventful() {
         return counts.writes() >= MIN_WRITES
                 && counts.faults() >= MIN_FAULTS
-                && neverAcknowledged().isEmpty();
+                && counts.never(QueueClient.KINDS).isEmpty();
     }
 
     /** As the operator does: whoever comes back is told again. */
@@ -244,7 +234,7 @@ final class HistoryRun {
             }
             chapter.keys().forEach(key -> reader.get(chapter, key, true));
             chapter.items().forEach(item -> reader.look(chapter, item));
-            if (queueClients() > 0) {
+            if (QueueWorkload.CLIENTS > 0) {
                 new QueueClient("reader", queueReader, chapter.queue, counts).finish();
             }
             long began = System.nanoTime();
@@ -283,7 +273,7 @@ final class HistoryRun {
         System.out.printf(
                 "%d acknowledged writes and %d faults; a pass needs %d and %d%n",
                 counts.writes(), counts.faults(), MIN_WRITES, MIN_FAULTS);
-        neverAcknowledged().forEach(kind -> System.out.println("a pass needs at least one of: " + kind));
+        counts.never(QueueClient.KINDS).forEach(kind -> System.out.println("a pass needs at least one of: " + kind));
         boolean good = violations.isEmpty() && counts.surprises().isEmpty() && isEventful();
         if (!good) {
             System.out.println("seed " + seed + ", the agents' logs: " + root);

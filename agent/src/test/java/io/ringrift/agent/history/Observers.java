@@ -38,7 +38,8 @@ final class Observers {
                             said.getBoolean("is_self") && clockRan && !mayBeTwo && !cluster.mayBeTwo(),
                             call,
                             end)));
-            answer.filter(said -> said.getBoolean("is_self")).ifPresent(this::noteUnbroken);
+            answer.filter(said -> said.getBoolean("is_self") && said.containsKey("since_epoch"))
+                    .ifPresent(this::noteUnbroken);
             LockSupport.parkNanos(PAUSE);
         }
     }
@@ -48,13 +49,8 @@ final class Observers {
         log.note(said);
     }
 
-    /** Agents before 0.6.0 vouch only for their present epoch. */
-    static long sinceEpoch(JsonObject leader) {
-        return leader.getLong("since_epoch", leader.getLong("epoch"));
-    }
-
     private synchronized void noteUnbroken(JsonObject said) {
-        log.noteUnbroken(said.getString("leader"), sinceEpoch(said), said.getLong("epoch"));
+        log.noteUnbroken(said.getString("leader"), said.getLong("since_epoch"), said.getLong("epoch"));
     }
 
     synchronized long answers() {

@@ -19,23 +19,21 @@ final class PlannedChanges {
 
     private final HistoryCluster cluster;
     private final Counts counts;
-    private final boolean allAgentsAreCurrent;
     private final Consumer<String> violations;
 
     record Leader(String nodeId, long sinceEpoch) {}
 
-    PlannedChanges(HistoryCluster cluster, Counts counts, boolean allAgentsAreCurrent, Consumer<String> violations) {
+    PlannedChanges(HistoryCluster cluster, Counts counts, Consumer<String> violations) {
         this.cluster = cluster;
         this.counts = counts;
-        this.allAgentsAreCurrent = allAgentsAreCurrent;
         this.violations = violations;
     }
 
     /** Waits until earlier faults are over, and returns the leader if a change of stage has to keep it. */
     Optional<Leader> awaitRecovery() {
         return awaitStable(RECOVERY, cluster.stage() > 2)
-                .filter(leader -> allAgentsAreCurrent
-                        && cluster.voters().stream().map(AgentProcess::nodeId).anyMatch(leader.nodeId::equals));
+                .filter(leader ->
+                        cluster.voters().stream().map(AgentProcess::nodeId).anyMatch(leader.nodeId::equals));
     }
 
     /** Goes down in one step, and up stage by stage. */
@@ -93,8 +91,8 @@ final class PlannedChanges {
                         && answer.getLong("epoch").equals(answers.getFirst().getLong("epoch")));
         return answers.stream()
                 // A lease that lapses for a moment does not change the leader.
-                .filter(answer -> agree && (answer.getBoolean("is_self") || answer.containsKey("since_epoch")))
-                .map(answer -> new Leader(answer.getString("leader"), Observers.sinceEpoch(answer)))
+                .filter(answer -> agree && answer.containsKey("since_epoch"))
+                .map(answer -> new Leader(answer.getString("leader"), answer.getLong("since_epoch")))
                 .findFirst();
     }
 }

@@ -25,7 +25,6 @@ final class ProgramHistory {
 
     private final Path repository =
             Path.of(System.getProperty("ringrift.root", "..")).toAbsolutePath();
-    private List<Path> clients = List.of(repository);
     private List<Path> jars = List.of(AgentProcess.jar());
     private Duration length = Duration.ofMinutes(1);
     private long seed = System.nanoTime() % 1_000_000;
@@ -46,9 +45,6 @@ final class ProgramHistory {
             case "--seconds" -> length = Duration.ofSeconds(Long.parseLong(value));
             case "--minutes" -> length = Duration.ofMinutes(Long.parseLong(value));
             case "--seed" -> seed = Long.parseLong(value);
-            case "--clients" -> clients = List.of(Path.of(value).toAbsolutePath());
-            case "--beside-clients" ->
-                clients = List.of(repository, Path.of(value).toAbsolutePath());
             case "--beside" -> jars = List.of(Path.of(value).toAbsolutePath(), AgentProcess.jar());
             case "--shapes" ->
                 shapes = Arrays.stream(value.split(","))
@@ -56,8 +52,7 @@ final class ProgramHistory {
                         .toList();
             default ->
                 throw new IllegalArgumentException(
-                        option
-                                + " is unknown. Use --seconds, --minutes, --seed, --beside, --beside-clients, --clients or --shapes.");
+                        option + " is unknown. Use --seconds, --minutes, --seed, --beside or --shapes.");
         }
     }
 
@@ -75,17 +70,14 @@ final class ProgramHistory {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        List<Launcher> launchers = new ArrayList<>();
-        for (Path sources : clients) {
-            launchers.add(new Launcher(repository, sources, directory, HistoryCluster.TOKEN));
-        }
+        Launcher launcher = new Launcher(repository, directory, HistoryCluster.TOKEN);
         Counts counts = new Counts();
         try (Namespaces networks = new Namespaces(AGENTS);
                 HistoryCluster cluster = new HistoryCluster(
                         directory, AGENTS, networks, HistoryCluster.anyOf(jars, new SplittableRandom(~seed)));
                 Witness witness = new Witness(directory);
-                ProgramPods pods = new ProgramPods(cluster, networks, launchers, witness)) {
-            PlannedChanges changes = new PlannedChanges(cluster, counts, jars.size() == 1, pods::report);
+                ProgramPods pods = new ProgramPods(cluster, networks, launcher, witness)) {
+            PlannedChanges changes = new PlannedChanges(cluster, counts, pods::report);
             new ProgramSchedule(cluster, networks, pods, new SplittableRandom(seed), counts, changes)
                     .run(shapes, length);
             System.out.println(counts.toString().lines().toList().getLast());

@@ -23,7 +23,6 @@ final class ProgramPods implements AutoCloseable {
     private final HistoryCluster cluster;
     private final Witness witness;
     private final Map<Guard, Map<String, Container>> containers = new EnumMap<>(Guard.class);
-    private final Map<String, Launcher> launcherOfNode = new HashMap<>();
     private final List<String> violations = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService background = Executors.newScheduledThreadPool(3);
     private final long start = System.nanoTime();
@@ -31,16 +30,13 @@ final class ProgramPods implements AutoCloseable {
     private boolean isFaulty = true;
     private Set<Guard> paused = Set.of();
 
-    /** @param launchers the nodes use them in turn */
-    ProgramPods(HistoryCluster cluster, Namespaces networks, List<Launcher> launchers, Witness witness) {
+    ProgramPods(HistoryCluster cluster, Namespaces networks, Launcher launcher, Witness witness) {
         this.cluster = cluster;
         this.witness = witness;
         for (Guard guard : Guard.values()) {
             containers.put(guard, new HashMap<>());
             for (int i = 0; i < cluster.agents().size(); i++) {
                 String node = cluster.agents().get(i).nodeId();
-                Launcher launcher = launchers.get(i % launchers.size());
-                launcherOfNode.put(node, launcher);
                 containers.get(guard).put(node, new Container(launcher, node, networks.within(i), violations::add));
             }
         }
@@ -55,10 +51,6 @@ final class ProgramPods implements AutoCloseable {
 
     WitnessCheck.Result seen(Guard guard) {
         return witness.result(guard);
-    }
-
-    boolean hasCurrentClients(String node) {
-        return launcherOfNode.get(node).isCurrent();
     }
 
     void report(String violation) {

@@ -95,7 +95,7 @@ final class ProgramSchedule {
                     .filter(write -> write.node().equals(successor) && write.shape() == shape)
                     .isPresent();
         });
-        if (shape == Shape.PYTHON_GUNICORN && pods.hasCurrentClients(successor)) {
+        if (shape == Shape.PYTHON_GUNICORN) {
             reload(container, shape);
         }
     }
@@ -120,7 +120,7 @@ final class ProgramSchedule {
         Optional<Write> before = pods.seen(Guard.LEAD).latest();
         changes.goTo(target, kept);
         awaitWork();
-        if (kept.filter(leader -> pods.hasCurrentClients(leader.nodeId())).isPresent()) {
+        if (kept.isPresent()) {
             counts.fault("change of stage that must stop no function");
             if (!pods.seen(Guard.LEAD).latest().map(Write::run).equals(before.map(Write::run))) {
                 pods.report(

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One client that submits, works on and collects work items, with the requests that the first release lacks. */
+/** One client that submits, works on and collects work items. */
 final class QueueWorkload implements Runnable {
     /** One for each of a chapter's feeds. */
     static final int CLIENTS = 3;

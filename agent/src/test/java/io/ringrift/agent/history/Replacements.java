@@ -1,7 +1,5 @@
 package io.ringrift.agent.history;
 
-import static org.awaitility.Awaitility.await;
-
 import io.ringrift.agent.process.AgentProcess;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -21,7 +19,6 @@ import java.util.stream.Stream;
  */
 final class Replacements implements Runnable {
     private static final int HIGHEST = 4;
-    private static final int WITH_RAFT = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Pattern DEAD = Pattern.compile(".* is now FAILED.*");
 
@@ -62,21 +59,12 @@ final class Replacements implements Runnable {
     }
 
     private void replaceAll(int stage, Path version) {
-        if (stage >= WITH_RAFT && version.equals(versions.getFirst())) {
-            post(cluster.agents().getFirst(), "/raft/downgrade");
-            cluster.agents().forEach(agent -> post(agent, "/raft/snapshot"));
-        }
         for (AgentProcess agent : cluster.agents()) {
             violations.addAll(unread(agent));
             counts.fault("replaced in stage " + stage);
             cluster.replace(agent, version);
             awaitOneView(agent.nodeId() + " replaced in stage " + stage);
         }
-    }
-
-    private static void post(AgentProcess agent, String path) {
-        await().atMost(PATIENCE)
-                .until(() -> agent.code("POST", path, "", "Authorization", "Bearer " + HistoryCluster.TOKEN) == 200);
     }
 
     /** Everybody runs the stage, sees everybody alive, and names the same leader. */

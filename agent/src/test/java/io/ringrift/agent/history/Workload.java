@@ -182,9 +182,9 @@ final class Workload implements Runnable {
         }
     }
 
-    /** A claim that expires after a suspension is taken out of "attempts". The first release has only that field. */
+    /** A claim that expires after a suspension is taken out of "attempts". */
     private static int attempt(JsonObject item) {
-        return item.getInteger("attempt", item.getInteger("attempts"));
+        return item.getInteger("attempt");
     }
 
     /** One in three waits, for about as long as others hold what it asks for. */

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Voters lose their disks while Raft is off. Only the loss of something that was stored waits for a person. */
 class DisksLostWhileOffIT {
-    private static final String RELEASE_0_9 = "2965230";
     private static final String STATE_GROUP = "RINGRIFT_RAFT_STATE_GROUP";
 
     private final Map<String, String> keys = new HashMap<>();
@@ -53,7 +52,7 @@ class DisksLostWhileOffIT {
     @Tag("long")
     @Tag("releases")
     void releasedAgentsOnTheNewDisksFoundItToo() {
-        agents.subList(0, 2).forEach(agent -> agent.use(ReleasedVersion.agentJar(RELEASE_0_9)));
+        agents.subList(0, 2).forEach(agent -> agent.use(ReleasedVersion.agentJar()));
         loseDisks(2);
         configure(true, "raft");
         assertThat(takeToken()).isOne();

@@ -301,30 +301,4 @@ class JavaSweepIT {
             queue.inSweep("large").delete();
         }
     }
-
-    @Tag("releases")
-    @Test
-    @Tag("long")
-    void worksWithoutARecordIfTheAgentOrTheLeaderIsOlder(@TempDir Path directory) {
-        try (AgentCluster mixed = oneVoter(directory, 2)) {
-            mixed.agent("n-0").use(ReleasedVersion.agentJar("8d872db"));
-            mixed.start().awaitRaft(mixed.agents());
-            for (AgentProcess agent : mixed.agents()) {
-                WorkQueue work = client(agent).work();
-                Sweep named = work.sweep("old").name(agent.nodeId()).window(2);
-                ran.clear();
-                try (Worker worker = echo(client(agent), "old")) {
-                    assertThat(work.map("old", lazy(configs(3, 0)))).hasSize(3);
-                    assertThat(named.map(configs(3, 0))).hasSize(3);
-                    assertThat(named.map(configs(3, 0))).hasSize(3);
-                }
-                assertThat(ran).hasSize(6).contains(agent.nodeId() + "-3");
-                awaitLog("ringrift work delete --prefix " + agent.nodeId() + "-");
-                assertThatExceptionOfType(ApiException.class)
-                        .isThrownBy(() -> named.map(configs(1, 1)).toList())
-                        .matches(refused -> refused.is("ALREADY_EXISTS"));
-                assertThat(work.withPrefix(agent.nodeId() + "-").delete()).isEqualTo(3);
-            }
-        }
-    }
 }

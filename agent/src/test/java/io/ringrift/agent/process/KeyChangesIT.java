@@ -7,13 +7,10 @@ import io.ringrift.client.KeyChange;
 import io.ringrift.client.RingRift;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,31 +73,6 @@ class KeyChangesIT {
                     .isEqualTo("restored");
             assertThat(changes.next().current())
                     .hasValueSatisfying(key -> assertThat(key.key()).isEqualTo("a/1"));
-        }
-    }
-
-    @Tag("releases")
-    @Test
-    @Tag("long")
-    void theClientPollsIfTheAgentOrTheLeaderIsOlder() {
-        Map<String, String> oneVoter = new HashMap<>(AgentCluster.THREE_VOTERS);
-        oneVoter.put("RAFT_VOTERS", "n-0");
-        try (AgentCluster cluster = new AgentCluster(root, 2, oneVoter)) {
-            StateClient older = new StateClient(cluster.agent("n-0").use(ReleasedVersion.agentJar("f2333b9")));
-            cluster.start().awaitRaft(cluster.agents());
-            assertThat(new StateClient(cluster.agent("n-1"))
-                            .get("/kv-changes")
-                            .expect(503)
-                            .getString("code"))
-                    .isEqualTo("UPGRADE_PENDING");
-
-            for (AgentProcess agent : cluster.agents()) {
-                older.put("/kv/a/1", "{\"value\": 1}").expect(200);
-                Iterator<KeyChange> changes = changes(agent);
-                assertThat(changes.next().current()).isPresent();
-                older.delete("/kv/a/1").expect(200);
-                assertThat(changes.next()).isEqualTo(new KeyChange("a/1", Optional.empty()));
-            }
         }
     }
 }

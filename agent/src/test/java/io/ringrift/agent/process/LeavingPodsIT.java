@@ -16,9 +16,4 @@ class LeavingPodsIT {
     void theVoterThatStaysHasEverything() throws Exception {
         OwnNetwork.run(LeavingPodsRun.class, directory);
     }
-
-    @Test
-    void anOlderVoterCanReturnDuringAnUpgrade() throws Exception {
-        OwnNetwork.run(OlderVoterReturnsRun.class, directory);
-    }
 }

@@ -48,7 +48,7 @@ final class LeavingPodsRun {
     }
 
     /** The first three agents get data directories that look like a pod's emptyDir. */
-    static AgentCluster withoutVolumes(Path root, int size, Map<String, String> environment) throws Exception {
+    private static AgentCluster withoutVolumes(Path root, int size, Map<String, String> environment) throws Exception {
         run("ip", "link", "set", "lo", "up");
         AgentCluster cluster = new AgentCluster(root, size, environment);
         for (AgentProcess voter : cluster.agents().subList(0, 3)) {
@@ -61,7 +61,7 @@ final class LeavingPodsRun {
         return cluster;
     }
 
-    static int voters(AgentProcess asked) {
+    private static int voters(AgentProcess asked) {
         return asked.get("/raft/status").orElseThrow().getJsonArray("voters").size();
     }
 

@@ -1,7 +1,6 @@
 package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -116,33 +115,6 @@ class MajorityIT {
 
             assertThat(client.get("/raft/status").json().getBoolean("holds_state"))
                     .isFalse();
-            client.post("/work-sweeps/s", SWEEP).expect(200);
-        }
-    }
-
-    @Test
-    @Tag("releases")
-    @Tag("long")
-    void workIsNotWeakenedForAVoterThatWasDownThroughoutAnUpgrade() {
-        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
-            cluster.agents().forEach(voter -> voter.use(ReleasedVersion.agentJar("ea8b0219")));
-            List<AgentProcess> rest = killLeader(cluster.start());
-            rest.forEach(voter -> voter.use(AgentProcess.jar()));
-            restart(cluster, rest);
-            StateClient client = new StateClient(rest.getFirst());
-
-            assertThat(client.post("/work", LEASED_WORK).expect(503).getString("code"))
-                    .isEqualTo("OVERLOADED");
-
-            AgentProcess older = cluster.agents().stream()
-                    .filter(voter -> !voter.alive())
-                    .findFirst()
-                    .orElseThrow()
-                    .start();
-            await().atMost(AgentCluster.PATIENCE)
-                    .until(() -> client.post("/work", LEASED_WORK).status() == 201);
-            older.kill();
-            restart(cluster, rest);
             client.post("/work-sweeps/s", SWEEP).expect(200);
         }
     }

@@ -72,7 +72,7 @@ class MixedVotersIT {
 
     private AgentCluster start(String released) {
         AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS);
-        cluster.agent(released).use(ReleasedVersion.agentJar("last"));
+        cluster.agent(released).use(ReleasedVersion.agentJar());
         return cluster.start();
     }
 

@@ -73,20 +73,6 @@ class OutputIT {
     }
 
     @Tag("long")
-    @Tag("releases")
-    @Test
-    void olderVotersAreLeftOut() {
-        cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
-        cluster.agent("n-0").use(ReleasedVersion.agentJar("5135b532"));
-        cluster.agent("n-1").use(ReleasedVersion.agentJar("5135b532"));
-        start();
-
-        IDS.forEach(id -> write(id, 0, "one"));
-
-        IDS.forEach(id -> awaitOutput(id, "one"));
-    }
-
-    @Tag("long")
     @Test
     void switchingItOffDeletesTheFilesWithoutARestart() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);

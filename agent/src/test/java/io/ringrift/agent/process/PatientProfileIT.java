@@ -83,22 +83,6 @@ class PatientProfileIT {
         return agent.get("/raft/status").orElseThrow().getString("role").equals("leader");
     }
 
-    @Test
-    @Tag("releases")
-    void anAgentThatDoesNotKnowTheProfileTakesPart() {
-        try (AgentCluster cluster = patientCluster()) {
-            cluster.agent("n-0").use(ReleasedVersion.agentJar("7e431bf"));
-            cluster.start().awaitRaft(cluster.agents());
-
-            cluster.agent("n-2").kill();
-
-            cluster.awaitRaft(cluster.agents().subList(0, 2));
-            StateClient client = new StateClient(cluster.agent("n-0"));
-            await().atMost(AgentCluster.PATIENCE)
-                    .until(() -> client.send("PUT", "/kv/a", "{\"value\": 1}").status() == 200);
-        }
-    }
-
     private AgentCluster patientCluster() {
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
         environment.put("RINGRIFT_RAFT_PROFILE", "throttled");

@@ -84,22 +84,6 @@ class PausedLeaderIT {
 
     @Test
     @Tag("long")
-    @Tag("releases")
-    void anOlderFollowerCannotDeposeItAlone() throws Exception {
-        AgentProcess leader = startTask("raft");
-        AgentProcess older = followers(leader).getFirst();
-        older.kill();
-        older.use(ReleasedVersion.agentJar("ea8b021")).start();
-        await().atMost(AgentCluster.PATIENCE).until(() -> older.code("GET", "/health/ready", "") == 200);
-
-        assertLeadsThroughPauses(leader, 5, 320);
-
-        leader.signal("STOP");
-        awaitSuccessor(leader, AgentCluster.PATIENCE);
-    }
-
-    @Test
-    @Tag("long")
     void aLongPauseIsNotBlamedOnTheDisk() throws InterruptedException {
         cluster = new AgentCluster(root, 1, Map.of()).start();
         AgentProcess agent = cluster.agent(cluster.awaitLeader().getString("leader"));

@@ -12,8 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Reads of keys and work make no log entries. In each test, n-0 leads. */
 class ReadsIT {
@@ -87,22 +85,9 @@ class ReadsIT {
 
     @Test
     @Tag("releases")
-    void votersOfTheFirstAndTheLastReleaseConfirmAndForwardReads() {
-        readBeside("first", "last");
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.ringrift.agent.process.ReleasedVersion#names")
-    @Tag("releases")
-    @Tag("long")
-    void soDoThoseOfEveryRelease(String release) {
-        readBeside(release, release);
-    }
-
-    private void readBeside(String one, String other) {
-        try (AgentCluster cluster = cluster()) {
-            cluster.agent("n-1").use(ReleasedVersion.agentJar(one));
-            cluster.agent("n-2").use(ReleasedVersion.agentJar(other));
+    void votersOfTheLastReleaseConfirmAndForwardReads() {
+        try (AgentCluster cluster = patientCluster()) {
+            cluster.agents().subList(1, 3).forEach(agent -> agent.use(ReleasedVersion.agentJar()));
             prepare(cluster.start());
             assertReadsWithoutEntries(cluster.agents());
 
@@ -111,13 +96,9 @@ class ReadsIT {
         }
     }
 
-    private AgentCluster cluster() {
-        return new AgentCluster(root, 3, AgentCluster.THREE_VOTERS);
-    }
-
-    /** A busy machine must not cause an election. The first releases lack this profile. */
+    /** A busy machine must not cause an election. */
     private AgentCluster patientCluster() {
-        AgentCluster cluster = cluster();
+        AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS);
         cluster.agents().forEach(agent -> agent.configure(Map.of("RINGRIFT_RAFT_PROFILE", "patient")));
         return cluster;
     }

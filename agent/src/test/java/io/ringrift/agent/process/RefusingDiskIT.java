@@ -46,7 +46,7 @@ class RefusingDiskIT {
 
     @Test
     void aRollbackElectsOnFullVolumesThatChangedTheirOwner() throws Exception {
-        start(AgentCluster.THREE_VOTERS, AgentProcess.jar());
+        start(AgentCluster.THREE_VOTERS);
         awaitWrite(leader());
         everywhere("test -z \"$(find data ! -perm -g+w)\"; " + CHOWN + "; " + NO_BLOCKS);
 
@@ -67,34 +67,33 @@ class RefusingDiskIT {
         restartLeader();
     }
 
+    /** Agents stored such promises before commit 0072eab. */
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {NO_BLOCKS, NO_INODES})
-    void aReleasedAgentsPromiseIsOverwrittenOnAFullVolumeAndReadAfterADowngrade(String fill) throws Exception {
-        start(BULLY, ReleasedVersion.agentJar("ea8b021"));
-        everywhere(fill);
+    void aPromiseWithoutPaddingIsOverwrittenOnAFullVolume(String fill) throws Exception {
+        start(BULLY);
 
-        restartAll(AgentProcess.jar());
+        restartAllAfter("sed -i 's/ *$//' data/promise.json; " + fill);
         restartLeader();
         awaitProblem(leader(), "full");
 
         everywhere("find volume -maxdepth 1 -type f -delete");
         awaitProblem(leader(), null);
-        restartAll(ReleasedVersion.agentJar("ea8b021"));
-        assertThat(leader().output()).doesNotContain("not remembered");
     }
 
+    /** Agents stored such logs before commit 0072eab. */
     @Tag("long")
     @Test
-    void aReleasedAgentsLogSurvivesAChangeOfOwner() throws Exception {
-        start(AgentCluster.THREE_VOTERS, ReleasedVersion.agentJar("ea8b021"));
+    void aLogThatItsGroupCouldNotWriteSurvivesAChangeOfOwner() throws Exception {
+        start(AgentCluster.THREE_VOTERS);
         awaitWrite(leader());
-        restartAll(AgentProcess.jar());
+        restartAllAfter("chmod -R g-w data/*");
 
         everywhere(CHOWN);
 
         restartLeader();
-        restartAll(AgentProcess.jar());
+        restartAllAfter("true");
         awaitWrite(leader());
         assertThat(leader().output()).doesNotContain("The data directory of");
     }
@@ -102,7 +101,7 @@ class RefusingDiskIT {
     @Tag("long")
     @Test
     void aVoterThatCouldNotStoreAVoteSaysSoUntilItsAdviceIsFollowed() throws Exception {
-        start(AgentCluster.THREE_VOTERS, AgentProcess.jar());
+        start(AgentCluster.THREE_VOTERS);
         AgentProcess follower = follower();
 
         shell(follower, CHOWN + "; chmod g-w data/raft/*/current");
@@ -124,7 +123,7 @@ class RefusingDiskIT {
     @Tag("long")
     @Test
     void aHealthyMemberNamesTheReadOnlyOnesThatPreventAnElection() throws Exception {
-        start(BULLY, AgentProcess.jar());
+        start(BULLY);
         AgentProcess leader = leader();
         AgentProcess follower = follower();
         for (AgentProcess agent : cluster.agents()) {
@@ -147,7 +146,7 @@ class RefusingDiskIT {
     @Tag("long")
     @Test
     void aVoterThatRestartsOnAFullVolumeIsReady() throws Exception {
-        start(AgentCluster.THREE_VOTERS, AgentProcess.jar());
+        start(AgentCluster.THREE_VOTERS);
         AgentProcess follower = follower();
         follower.stop();
         shell(follower, NO_BLOCKS);
@@ -163,7 +162,7 @@ class RefusingDiskIT {
     @Tag("long")
     @Test
     void aVoterWhoseDirectoryIsEmptiedRejoinsByItself() throws Exception {
-        start(AgentCluster.THREE_VOTERS, AgentProcess.jar());
+        start(AgentCluster.THREE_VOTERS);
         AgentProcess follower = follower();
 
         shell(follower, "rm -r data/*");
@@ -177,7 +176,7 @@ class RefusingDiskIT {
     @Tag("long")
     @Test
     void aVoterWhoseMountWasDeletedRejoinsWithANewPod() throws Exception {
-        start(AgentCluster.THREE_VOTERS, AgentProcess.jar());
+        start(AgentCluster.THREE_VOTERS);
         AgentProcess follower = follower();
 
         shell(follower, "rm -r volume/*");
@@ -189,19 +188,20 @@ class RefusingDiskIT {
         requireVote(follower.start());
     }
 
-    private void start(Map<String, String> modes, Path jar) throws Exception {
+    private void start(Map<String, String> modes) throws Exception {
         cluster = new AgentCluster(root, 3, modes);
         for (AgentProcess agent : cluster.agents()) {
             disks.add(SmallDisk.mount(agent.directory().resolve("volume"), 48));
             shell(agent, "chgrp 999 volume; chmod 2775 volume; " + MOUNT);
             Files.createDirectory(agent.directory().resolve("data-fallback"));
-            agent.asImage(unprivileged(jar)).start();
+            agent.asImage(unprivileged()).start();
         }
         cluster.awaitLeader();
     }
 
     /** Without capabilities, root obeys permissions like any user, and can still read the JDK and the jar. */
-    private static List<String> unprivileged(Path jar) {
+    private static List<String> unprivileged() {
+        Path jar = AgentProcess.jar();
         List<String> command =
                 new ArrayList<>(List.of("setpriv", "--groups=999", "--bounding-set=-all", "--inh-caps=-all"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -211,12 +211,11 @@ class RefusingDiskIT {
         return command;
     }
 
-    private void restartAll(Path jar) {
+    private void restartAllAfter(String script) throws Exception {
         long epoch = cluster.awaitLeader().getLong("epoch");
         cluster.agents().forEach(AgentProcess::kill);
-        for (AgentProcess agent : cluster.agents()) {
-            agent.asImage(unprivileged(jar)).start();
-        }
+        everywhere(script);
+        cluster.start();
         assertThat(cluster.awaitLeader().getLong("epoch")).isGreaterThan(epoch);
     }
 

@@ -40,22 +40,6 @@ class ReplacedVotersIT {
         });
     }
 
-    /** The first version does not say whether its peer has a leader. */
-    @Tag("long")
-    @Tag("releases")
-    @Test
-    void theOthersGoOnFromTheirLogBesideTheFirstVersion() {
-        with("n-0,n-1,n-2", List.of("n-0"), cluster -> {
-            cluster.awaitRaft(cluster.agents());
-            assertThat(cluster.agents().getLast().code("PUT", KEY, "{\"value\":1}"))
-                    .isEqualTo(200);
-        });
-        with("n-0,n-3", List.of("n-0"), cluster -> {
-            cluster.awaitVoters(List.of("n-0", "n-3"));
-            assertThat(value(cluster)).isEqualTo(1);
-        });
-    }
-
     private static int value(AgentCluster cluster) {
         JsonObject read = cluster.agents().getFirst().get(KEY).orElseThrow();
         assertThat(read.fieldNames()).as(read.encode()).contains("value");
@@ -63,15 +47,9 @@ class ReplacedVotersIT {
     }
 
     private void with(String voters, Consumer<AgentCluster> steps) {
-        with(voters, List.of(), steps);
-    }
-
-    /** @param released node ids of agents that run the first version */
-    private void with(String voters, List<String> released, Consumer<AgentCluster> steps) {
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
         environment.put("RAFT_VOTERS", voters);
         try (AgentCluster cluster = new AgentCluster(root, 4, environment)) {
-            released.forEach(nodeId -> cluster.agent(nodeId).use(ReleasedVersion.agentJar()));
             cluster.start();
             steps.accept(cluster);
         }

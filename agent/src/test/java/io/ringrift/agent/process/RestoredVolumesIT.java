@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Epochs and lock tokens rise although disks have forgotten them. The test numbers configurations as the operator does. */
 class RestoredVolumesIT {
     private static final String MODE = "RINGRIFT_CONSENSUS_MODE";
-    private static final String RELEASE_0_6 = "ea8b021";
 
     private AgentCluster cluster;
     private List<AgentProcess> agents;
@@ -71,27 +70,6 @@ class RestoredVolumesIT {
         grantLocksAndRestore();
         agents.subList(1, 3).forEach(AgentProcess::loseDisk);
         agents.forEach(agent -> agent.configure(Map.of("RINGRIFT_RAFT_RECOVERY_GENERATION", "1")));
-        start(agents, "raft");
-        takeHigherToken();
-    }
-
-    @Tag("long")
-    @Test
-    void olderVotersContinueFromTheRaisedTokens() throws IOException {
-        Path older = ReleasedVersion.agentJar(RELEASE_0_6);
-        grantLocksAndRestore();
-        start(agents.subList(0, 2), "raft");
-        takeHigherToken();
-        assertThat(agents.getFirst().code("PUT", "/kv/later", "{\"value\":1}")).isEqualTo(200);
-
-        AgentProcess late = agents.getLast().use(older).start();
-        await().atMost(AgentCluster.PATIENCE)
-                .ignoreExceptions()
-                .until(() ->
-                        new StateClient(late).get("/kv/later?consistency=stale").status() == 200);
-
-        agents.forEach(AgentProcess::kill);
-        agents.forEach(agent -> agent.use(older));
         start(agents, "raft");
         takeHigherToken();
     }

@@ -108,8 +108,8 @@ class TlsIT {
     @Tag("releases")
     @Test
     void worksBesideReleasedAgents() {
-        cluster.agent("n-0").use(ReleasedVersion.agentJar("first"));
-        cluster.agent("n-1").use(ReleasedVersion.agentJar("last"));
+        cluster.agent("n-0").use(ReleasedVersion.agentJar());
+        cluster.agent("n-1").use(ReleasedVersion.agentJar());
         startAndWriteAtEach();
 
         cluster.agent("n-0").kill();

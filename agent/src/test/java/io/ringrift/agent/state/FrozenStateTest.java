@@ -2,7 +2,6 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.process.ReleasedVersion;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -24,9 +24,10 @@ class FrozenStateTest {
     private static final Path FIXTURES = Path.of("src/test/resources/released");
     private static final String JAR = "ringrift.released.jar";
 
-    /** The first release has no fixtures; {@link FrozenKindsIT} runs its jar. */
     static List<Path> releases() throws IOException {
-        return ReleasedVersion.names().stream().skip(1).map(FIXTURES::resolve).toList();
+        try (Stream<Path> directories = Files.list(FIXTURES)) {
+            return directories.sorted().toList();
+        }
     }
 
     @ParameterizedTest

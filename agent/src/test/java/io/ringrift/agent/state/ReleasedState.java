@@ -3,16 +3,13 @@ package io.ringrift.agent.state;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -43,7 +40,7 @@ final class ReleasedState implements AutoCloseable {
 
     /** The highest entry kind that the release reads. */
     int newestKind() throws ReflectiveOperationException {
-        return has("EntryKinds") ? named("EntryKinds").getField("NEWEST").getInt(null) : EntryKinds.FIRST;
+        return named("EntryKinds").getField("NEWEST").getInt(null);
     }
 
     /** Returns the encoded answer to each request of the entry. */
@@ -86,30 +83,13 @@ final class ReleasedState implements AutoCloseable {
             bytes.write((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]);
             return null;
         });
-        if (Arrays.stream(type.getMethods()).map(Method::getName).anyMatch("writeSnapshot"::equals)) {
-            type.getMethod("writeSnapshot", sink).invoke(state, writer);
-        } else {
-            Object snapshot = type.getMethod("snapshot").invoke(state);
-            named("Snapshot").getMethod("writeTo", sink).invoke(snapshot, writer);
-        }
+        Object snapshot = type.getMethod("snapshot").invoke(state);
+        named("Snapshot").getMethod("writeTo", sink).invoke(snapshot, writer);
         return bytes.toByteArray();
     }
 
-    void readSnapshot(byte[] snapshot) throws ReflectiveOperationException {
-        ByteArrayInputStream bytes = new ByteArrayInputStream(snapshot);
-        Class<?> source = named("Source");
-        Object reader = Proxy.newProxyInstance(
-                loader,
-                new Class<?>[] {source},
-                (proxy, method, arguments) ->
-                        bytes.read((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]));
-        type.getMethod("readSnapshot", source).invoke(state, reader);
-    }
-
     byte[] backup() throws ReflectiveOperationException {
-        Object backup = has("StateImage")
-                ? type.getMethod("backup").invoke(state)
-                : named("Backup").getMethod("of", type).invoke(null, state);
+        Object backup = type.getMethod("backup").invoke(state);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         byte[] piece;
         do {
@@ -117,10 +97,6 @@ final class ReleasedState implements AutoCloseable {
             all.writeBytes(piece);
         } while (piece.length > 0);
         return all.toByteArray();
-    }
-
-    private boolean has(String simpleName) {
-        return classFiles.stream().anyMatch(file -> file.endsWith("/" + simpleName + ".class"));
     }
 
     /** Other packages may have a class of the same name, so only those of the state count. */

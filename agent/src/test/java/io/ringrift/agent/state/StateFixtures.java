@@ -3,7 +3,6 @@ package io.ringrift.agent.state;
 import static io.ringrift.agent.state.Replica.json;
 
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.IOException;
@@ -62,13 +61,10 @@ final class StateFixtures {
         release.clear();
         lines.clear();
 
-        for (byte[] entry :
-                ReplicatedStateProperties.entries(new Random(1), release.newestKind() >= EntryKinds.SWEEPS)) {
+        for (byte[] entry : ReplicatedStateProperties.entries(new Random(1), true)) {
             append(entry);
         }
-        if (release.newestKind() >= EntryKinds.RESUME) {
-            append(ReplicatedState.resume(EPOCH - 1, "n2", now));
-        }
+        append(ReplicatedState.resume(EPOCH - 1, "n2", now));
         append(ReplicatedState.begin(EPOCH, "n2"));
         ask(new Command.Restore(1, 0, true, plain), new Command.RestoreLarge(2, 0, true, plain));
         fillWork();
@@ -94,9 +90,7 @@ final class StateFixtures {
     }
 
     private Command piece(int number, boolean last, byte[] content) throws ReflectiveOperationException {
-        return release.newestKind() >= EntryKinds.SWEEPS
-                ? new Command.RestoreVersioned(Formats.readBy(release.newestKind()), 3, number, last, content)
-                : new Command.RestoreAny(3, number, last, content);
+        return new Command.RestoreVersioned(Formats.readBy(release.newestKind()), 3, number, last, content);
     }
 
     /** Leaves a work item in every status, and with every kind of lease. */
@@ -138,9 +132,7 @@ final class StateFixtures {
                 new Command.AcquireLock("held", "a", Optional.of("thread-1"), HOUR),
                 new Command.NodesDown(Set.of("gone-node")),
                 new Command.LimitState(40 << 20));
-        if (release.newestKind() >= EntryKinds.TAGGED) {
-            ask(RecordedSweeps.submit("recorded", 1, 3, 20, true));
-        }
+        ask(RecordedSweeps.submit("recorded", 1, 3, 20, true));
     }
 
     /** Reads everything, uses every counter, lets leases and locks expire, and reads again. */

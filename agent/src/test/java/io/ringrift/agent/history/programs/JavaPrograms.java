@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Programs as users of the Java client write them. The variable SHAPE names the one that runs. */
 final class JavaPrograms {
@@ -57,8 +56,7 @@ final class JavaPrograms {
         RingRift client = RingRift.fromEnvironment();
         Leadership.Builder lead = client.leadership().grace(GRACE);
         switch (SHAPE) {
-            case JAVA_LOOP ->
-                orInOlderClient(() -> lead.releaseOnReturn(), () -> lead).run(JavaPrograms::workAndFlush);
+            case JAVA_LOOP -> lead.releaseOnReturn().run(JavaPrograms::workAndFlush);
             case JAVA_FENCED -> lead.fenced().run(JavaPrograms::workAndFlush);
             case JAVA_EXECUTOR -> lead.run(JavaPrograms::awaitBatches);
             case JAVA_SUBPROCESS -> lead.run(JavaPrograms::awaitChild);
@@ -72,17 +70,7 @@ final class JavaPrograms {
     }
 
     private static Run leading(RingRift cluster) {
-        return new Run(() ->
-                orInOlderClient(() -> cluster.epoch(), () -> cluster.leader().epoch()));
-    }
-
-    /** Pass lambdas: a method reference would fail to link before this call. */
-    private static <T> T orInOlderClient(Supplier<T> present, Supplier<T> older) {
-        try {
-            return present.get();
-        } catch (NoSuchMethodError missing) {
-            return older.get();
-        }
+        return new Run(cluster::epoch);
     }
 
     private static void workAndFlush(RingRift cluster) throws IOException, InterruptedException {
@@ -106,11 +94,7 @@ final class JavaPrograms {
         Run run = leading(cluster);
         ProcessBuilder child = new ProcessBuilder(System.getenv("WRITER")).inheritIO();
         child.environment().putAll(Map.of("RUN", run.name, "TOKEN", Long.toString(run.token.getAsLong())));
-        try {
-            cluster.start(child).waitFor();
-        } catch (NoSuchMethodError olderClient) {
-            child.start().waitFor();
-        }
+        cluster.start(child).waitFor();
     }
 
     private static void failOnce(RingRift cluster) throws IOException, InterruptedException {

@@ -3,15 +3,13 @@ package io.ringrift.agent.history.programs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 
-/** Starts a program of any shape, with the clients of this repository or of another version. */
+/** Starts a program of any shape. */
 public final class Launcher {
     static final int GRACE_SECONDS = 2;
     static final int TTL_SECONDS = 10;
@@ -19,30 +17,20 @@ public final class Launcher {
     private final Path scripts;
     private final String python;
     private final Path directory;
-    private final boolean isCurrent;
-    private final String classPath;
     private final Map<String, String> environment;
 
-    /** @param clients the repository, or the sources of another version */
-    public Launcher(Path repository, Path clients, Path directory, String credential) throws IOException {
+    public Launcher(Path repository, Path directory, String credential) {
         this.directory = directory;
         scripts = repository.resolve("clients/python/tests/history");
         python = System.getProperty("ringrift.python", "python3");
-        String own = System.getProperty("java.class.path");
-        isCurrent = clients.equals(repository);
-        classPath = isCurrent ? own : compileClient(clients, directory) + File.pathSeparator + own;
         environment = Map.of(
                 "RINGRIFT_CLUSTER_AUTH_TOKEN", credential,
-                "PYTHONPATH", clients.resolve("clients/python/src").toString(),
+                "PYTHONPATH", repository.resolve("clients/python/src").toString(),
                 "WITNESS", Witness.in(directory).toString(),
                 "WRITER", scripts.resolve("writer.sh").toString(),
                 "HISTORY_PID", Long.toString(ProcessHandle.current().pid()),
                 "GRACE", Integer.toString(GRACE_SECONDS),
                 "TTL", Integer.toString(TTL_SECONDS));
-    }
-
-    public boolean isCurrent() {
-        return isCurrent;
     }
 
     /** @param within the command that enters the node's network, where its agent has the default address */
@@ -76,7 +64,7 @@ public final class Launcher {
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
-                                classPath,
+                                System.getProperty("java.class.path"),
                                 JavaPrograms.class.getName())
                         : List.of(python, scripts.resolve("programs.py").toString());
         };
@@ -87,17 +75,5 @@ public final class Launcher {
         command.addAll(List.of(arguments));
         command.addAll(List.of("--grace=" + GRACE_SECONDS, "--", environment.get("WRITER")));
         return command;
-    }
-
-    private static Path compileClient(Path clients, Path directory) throws IOException {
-        Path classes = directory.resolve("client-classes");
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
-        try (Stream<Path> files = Files.walk(clients.resolve("clients/java/src/main/java"))) {
-            files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(arguments::add);
-        }
-        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)) != 0) {
-            throw new IllegalStateException("The Java client in " + clients + " does not compile.");
-        }
-        return classes;
     }
 }
