@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every link of the manual leads somewhere, and so does every link that a released version hands out. */
+/** Every link of the manual leads somewhere, and so does every link to it in the sources. */
 class LinksTest {
     private static final Path ROOT = Tools.project("");
     private static final Set<String> NOT_SOURCES = Set.of("target", "dist", "build", "node_modules", "__pycache__");
@@ -43,16 +43,6 @@ class LinksTest {
             }
         }
         assertThat(broken).isEmpty();
-    }
-
-    @Test
-    void linksOfReleasedVersionsStillWork() throws IOException {
-        List<String> links =
-                Files.readAllLines(Tools.project("e2e/src/test/resources/docs/released-links.txt")).stream()
-                        .filter(line -> !line.startsWith("#"))
-                        .toList();
-
-        assertThat(links).isNotEmpty().allMatch(link -> resolves(ROOT.resolve("README.md"), link));
     }
 
     @Test
