@@ -20,12 +20,8 @@ T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
 JAVA = str(Path(os.environ["JAVA_HOME"], "bin/java") if "JAVA_HOME" in os.environ else shutil.which("java"))
-# The jar of each release, oldest first. hack/python names them if the clone has their commits.
-RELEASED_JARS = {
-    name: os.environ.get(f"RINGRIFT_RELEASED_{name}_JAR")
-    for name, *_ in map(str.split, (ROOT / "e2e/src/test/resources/released/releases.txt").read_text().splitlines())
-}
-THIRD_RELEASED_JAR = RELEASED_JARS["5135b53"]
+# The last release's agent. hack/python names it if the clone has its commit.
+RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_JAR")
 SEED = int(os.environ.get("RINGRIFT_SEED", "0"))
 TOKEN = "a-credential-for-tests"
 

@@ -12,7 +12,7 @@ from unittest import mock
 
 import pytest
 
-from ringrift import AgentUnreachable, AsyncClient, InvalidRequest, Leader, Locked, NotOwner, Work, WorkItem
+from ringrift import AgentUnreachable, AsyncClient, Leader, Locked, NotOwner, Work, WorkItem
 from ringrift.leadership import Tenure
 from ringrift.transport import Transport
 from ringrift.worker import monitor
@@ -87,25 +87,13 @@ def test_a_lock_of_30_seconds_is_renewed_in_time_and_lost_before_it_can_expire(
     assert (sent, clock.now) == (renewals, lost_at)
 
 
-@pytest.mark.parametrize(
-    ("wait", "is_older", "held"),
-    [
-        (0, False, [0]),
-        (0.0001, False, [0.001]),
-        (0.9, False, [0.9]),
-        (42.5, False, [20, 20, 2.5]),
-        (0.9, True, [1]),
-        (42.5, True, [20, 20, 3]),
-    ],
-)
-def test_the_whole_wait_for_a_lock_is_spent_in_its_queue(wait: float, is_older: bool, held: list[float]) -> None:
+@pytest.mark.parametrize(("wait", "held"), [(0, [0]), (0.0001, [0.001]), (0.9, [0.9]), (42.5, [20, 20, 2.5])])
+def test_the_whole_wait_for_a_lock_is_spent_in_its_queue(wait: float, held: list[float]) -> None:
     clock, waits, owners = Clock(), [], set()
 
     async def agent(method: str, path: str, body: dict[str, Any], timeout: float, **_: Any) -> None:
-        if is_older and "wait_ms" in body:
-            raise InvalidRequest("No.", details={"unknown": ["wait_ms"]})
         owners.add(body["owner"])
-        waits.append(body.get("wait_seconds", body.get("wait_ms", 0) / 1000))
+        waits.append(body["wait_ms"] / 1000)
         assert timeout == pytest.approx(waits[-1] + 7, abs=0.001), "retry_for begins after the wait"
         await asyncio.sleep(waits[-1])
         raise Locked("No.")

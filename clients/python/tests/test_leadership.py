@@ -8,7 +8,6 @@ import signal
 import subprocess
 import sys
 import time
-import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -19,7 +18,7 @@ import ringrift
 from ringrift.leadership import LOST_AFTER, Tenure
 from ringrift.model import Leader
 
-from .agents import THIRD_RELEASED_JAR, TOKEN, Cluster, until
+from .agents import TOKEN, Cluster, until
 
 GRACE = 2.0
 
@@ -274,10 +273,10 @@ def test_the_next_process_starts_when_the_one_before_it_has_ended(tmp_path: Path
 @pytest.mark.long
 @pytest.mark.alone
 @pytest.mark.agents
-@pytest.mark.parametrize("old_client", [False, True])
-def test_a_handover_is_quick_unless_an_old_client_may_lead(tmp_path: Path, old_client: bool) -> None:
+@pytest.mark.parametrize("unregistered", [False, True])
+def test_a_handover_is_quick_unless_an_unregistered_client_may_lead(tmp_path: Path, unregistered: bool) -> None:
     events = tmp_path / "events"
-    grace = 2 if old_client else HOUR
+    grace = 2 if unregistered else HOUR
     with Cluster(tmp_path, 3).running() as three:
         first = three.leader()
         second = next(agent for agent in three.agents if agent is not first)
@@ -288,20 +287,10 @@ def test_a_handover_is_quick_unless_an_old_client_may_lead(tmp_path: Path, old_c
             ringrift.Client(first.url, token=TOKEN) as client,
         ):
             expect(events, "start first")
-            if old_client:
-                asking = urllib.request.Request(f"{first.url}/leader", headers={"User-Agent": "Python aiohttp/3.9"})
-                urllib.request.urlopen(asking).close()
+            if unregistered:
+                client.request("GET", "/leader", query={"lead": "true"})
             moved = time.monotonic()
             client.request("POST", "/leader/transfer", body={"to": second.node})
 
             expect(events, "start first", "end first", "start second")
-            assert not old_client or time.monotonic() - moved > LOST_AFTER + grace
-
-
-@pytest.mark.long
-@pytest.mark.agents
-@pytest.mark.skipif(THIRD_RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
-def test_a_released_agent_is_asked_as_before(tmp_path: Path) -> None:
-    events = tmp_path / "events"
-    with Cluster(tmp_path, 1, [Path(THIRD_RELEASED_JAR)]).running() as old, leading(old.urls, events, "new", 0):
-        expect(events, "start new")
+            assert not unregistered or time.monotonic() - moved > LOST_AFTER + grace

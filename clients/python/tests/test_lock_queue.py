@@ -15,7 +15,7 @@ import pytest
 
 from ringrift import AsyncClient, NotFound, locks
 
-from .agents import RELEASED_JARS, TOKEN, Cluster, until
+from .agents import TOKEN, Cluster, until
 
 
 @asynccontextmanager
@@ -63,22 +63,11 @@ def test_a_wait_that_consists_of_fractions_keeps_its_place(cluster: Cluster, mon
 @pytest.mark.long
 @pytest.mark.alone
 @pytest.mark.agents
-def test_a_short_wait_gets_a_busy_lock_at_old_and_new_leaders_and_followers(tmp_path: Path) -> None:
-    if (jar := RELEASED_JARS["4e3b1a3"]) is None:
-        pytest.skip("no released jar is named; hack/python does that")
-
-    async def move_leader(url: str, to: str) -> None:
-        await AsyncClient(url, token=TOKEN).request("POST", "/leader/transfer", body={"to": to})
-
-    with Cluster(tmp_path, 3, [Path(jar)], profile="steady").running() as mixed:
-        for agent in mixed.agents:
+def test_a_short_wait_gets_a_busy_lock_at_leaders_and_followers(tmp_path: Path) -> None:
+    with Cluster(tmp_path, 3, profile="steady").running() as three:
+        for agent in three.agents:
             asyncio.run(get_busy_lock(agent.url, wait=30, turn=0.5, times=1))
-        for leader in mixed.agents[1:]:
-            if (present := mixed.leader()) is not leader:
-                asyncio.run(move_leader(present.url, leader.node))
-            assert mixed.leader() is leader
-            for agent in mixed.agents:
-                asyncio.run(get_busy_lock(agent.url, wait=0.8, turn=0.05, times=10))
+            asyncio.run(get_busy_lock(agent.url, wait=0.8, turn=0.05, times=10))
 
 
 async def cancel_waits_as_they_are_granted(url: str, tries: int) -> None:

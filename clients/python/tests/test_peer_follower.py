@@ -97,7 +97,7 @@ def test_a_silent_agent_empties_the_list_until_it_answers(agent: ScriptedAgent, 
     ("status", "code", "raised"),
     [
         (403, "FORBIDDEN", ringrift.Forbidden),
-        (404, "NOT_FOUND", ringrift.UpgradePending),
+        (404, "NOT_FOUND", ringrift.NotFound),
         (401, "UNAUTHORIZED", ringrift.Unauthorized),
     ],
 )

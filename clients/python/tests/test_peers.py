@@ -16,7 +16,7 @@ import pytest
 
 import ringrift
 
-from .agents import RELEASED_JARS, ROOT, TOKEN, Agent, Cluster, until
+from .agents import ROOT, TOKEN, Agent, Cluster, until
 from .manual import blocks
 from .programs import Program, Programs
 from .test_lead_stages import change_stage
@@ -95,18 +95,6 @@ def test_reading_the_peers_makes_no_peer(pair: list[Agent], start: Start) -> Non
         watcher.kill()
         until("no peers", lambda: own.current_peers() == other.current_peers() == [])
     assert "This pod is no longer a peer: no program follows" in pair[0].log.read_text()
-
-
-@pytest.mark.long
-def test_an_agent_that_cannot_list_its_peers_is_named(tmp_path: Path) -> None:
-    if (jar := RELEASED_JARS["2965230"]) is None:
-        pytest.skip("no released jar is named; hack/python does that")
-    with (
-        Cluster(tmp_path, 1, [Path(jar)], stage=2).running() as cluster,
-        ringrift.Client(cluster.urls) as client,
-        pytest.raises(ringrift.UpgradePending, match="too old"),
-    ):
-        client.current_peers()
 
 
 WAIT = "while not os.path.exists('leave'): time.sleep(0.02)"
@@ -228,17 +216,3 @@ def test_stages_pauses_and_further_processes_change_no_list(tmp_path: Path, star
                 paused.send_signal(signal.SIGCONT)
             time.sleep(3)
             assert list(map(printed, running)) == before, f"at stage {stage}"
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("stage", [0, 2])
-def test_new_agents_agree_beside_an_older_one_which_is_named(tmp_path: Path, start: Start, stage: int) -> None:
-    if (jar := RELEASED_JARS["4e3b1a3"]) is None:
-        pytest.skip("no released jar is named; hack/python does that")
-    with Cluster(tmp_path, 3, [Path(jar)], stage=stage).running() as cluster:
-        first, second, at_older = map(start, cluster.agents)
-
-        at_older.logged("set spec.agent.image to 0.9.0")
-        divide(first, second)
-        second.kill()
-        divide(first)

@@ -47,7 +47,7 @@ def patient(monkeypatch):
     monkeypatch.setattr(prefetch, "HELD_SECONDS", 30)
 
 
-@pytest.mark.parametrize("agent", ["new", "old", "loses an answer"])
+@pytest.mark.parametrize("agent", ["answers", "loses an answer"])
 def test_each_item_runs_once_and_keeps_its_own_outcome(client, patient, agent):
     runs, batches = Counter(), []
 
@@ -66,9 +66,7 @@ def test_each_item_runs_once_and_keeps_its_own_outcome(client, patient, agent):
         async def noted(method, path, *, body=None, **options):
             if path == "/work-bulk/complete":
                 batches.append(len(body))
-                if agent == "old":
-                    path = "/work-bulk/unknown"
-                elif agent == "loses an answer" and len(batches) == 3:
+                if agent == "loses an answer" and len(batches) == 3:
                     await request(method, path, body=[{**one, "next_types": None} for one in body], **options)
             return await request(method, path, body=body, **options)
 
@@ -83,7 +81,7 @@ def test_each_item_runs_once_and_keeps_its_own_outcome(client, patient, agent):
     ordinary = [number for number in range(150) if number not in (90, 100, 140)]
     assert [(ended[number].result, ended[number].attempts) for number in ordinary] == [(n, 1) for n in ordinary]
     assert ended[90].is_over
-    assert len(batches) == 1 if agent == "old" else max(batches) > 1
+    assert max(batches) > 1
 
 
 class LongJob:

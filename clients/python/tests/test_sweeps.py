@@ -19,7 +19,7 @@ import pytest
 
 import ringrift
 
-from .agents import ROOT, THIRD_RELEASED_JAR, Cluster, until
+from .agents import ROOT, until
 from .programs import Command, Programs, working
 
 
@@ -230,21 +230,3 @@ def test_the_recipes_work_as_written(
     for name, count in (("results.jsonl", 2), ("seeds.jsonl", 4)):
         lines = (programs.directory / name).read_text().splitlines()
         assert [json.loads(line)["status"] for line in lines] == ["completed"] * count
-
-
-@pytest.mark.long
-@pytest.mark.agents
-@pytest.mark.skipif(THIRD_RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
-def test_older_agents_continue_a_sweep_and_say_what_map_needs(
-    command: Command, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    with Cluster(tmp_path, 1, [Path(THIRD_RELEASED_JAR)], profile="throttled").running() as old:
-        monkeypatch.setenv("RINGRIFT_URL", old.urls)
-        command("work", "add", "old", "--array", "0-2", "--id", "old")
-        ids = command("work", "add", "old", "--array", "0-4", "--id", "old").split()
-        with ringrift.Client() as client:
-            assert [client.work.cancel(item).work_id for item in client.work.list()] == ids
-            assert {item.work_id for item in client.work.as_completed(ids)} == set(ids)
-            with pytest.raises(ringrift.UpgradePending, match=r"needs 0\.3\.0"):
-                list(client.work.map("old", [{}]))
-        assert "needs 0.3.0" in command("work", "delete", "--prefix", "old-", status=69)

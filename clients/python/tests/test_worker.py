@@ -72,10 +72,7 @@ def test_coroutines_work_too(client: ringrift.Client) -> None:
         assert client.work.wait(item.work_id, 60).result == item.work_id
 
 
-@pytest.mark.parametrize("earlier", [False, True], ids=["this-version", "an-earlier-one"])
-def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
-    client: ringrift.Client, earlier: bool, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_next_work_comes_with_the_last_result(client: ringrift.Client, monkeypatch: pytest.MonkeyPatch) -> None:
     # On a busy machine even an empty item can take long enough to be started by a request of its own.
     monkeypatch.setattr(attempt, "_START_AFTER_SECONDS", 60)
     asked: list[str] = []
@@ -90,8 +87,6 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
 
         async def noted(method: str, path: str, *, body: Any = None, **options: Any) -> Any:
             asked.append(path.split("/")[-1])
-            if earlier and body and "next_types" in body:  # The agent refuses this as one that does not know the field.
-                body["next_types_of_later"] = body.pop("next_types")
             return await request(method, path, body=body, **options)
 
         worker._request = noted
@@ -100,8 +95,8 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
     items = client.work.submit_many([ringrift.new_work("quick", max_attempts=1) for _ in range(10)])
     with working(client, made=made):
         assert all(client.work.wait(item.work_id, 60).result == item.work_id for item in items)
-    assert asked.count("start") == (10 if earlier else 0)
-    assert asked.count("complete") == (11 if earlier else 10)
+    assert asked.count("start") == 0
+    assert asked.count("complete") == 10
 
 
 def test_retry_gives_work_back_and_give_up_ends_it(client: ringrift.Client) -> None:

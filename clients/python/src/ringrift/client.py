@@ -20,12 +20,11 @@ from .keys import Keys
 from .lead_call import CallState
 from .leadership import Lead
 from .lock_block import Block
-from .model import Leader, Member, Peer
+from .model import Leader, Member, Peer, Seconds
 from .peers import PeerFollower
 from .portal import Blocking, Portal
 from .settings import Settings
 from .signals import on_signals
-from .work import Seconds
 from .work_queue import WorkQueue
 from .worker import Work
 from .worker.execution import Handler
@@ -157,17 +156,13 @@ class Client:
         The pod is a peer from the first read until the generator is dropped or closed, or the client is closed. A slow
         reader gets only the newest list. The list is empty while the pod's agent is down or isolated.
 
-        :raises UpgradePending: the agent is older than 0.9.0
         :raises ApiError: the agent refuses, as it does outside the pod, in a pool's pod and with a limited token
         :raises ConfigurationError: the address begins with kube://
         """
         return PeerFollower(self, self._portal.inside.transport).lists()
 
     def current_peers(self) -> list[Peer]:
-        """The peers as the agent sees them now. This does not make the pod a peer, and works from outside too.
-
-        :raises UpgradePending: the agent is older than 0.10.0
-        """
+        """The peers as the agent sees them now. This does not make the pod a peer, and works from outside too."""
         return self._portal.call(lambda it: it.current_peers())
 
     def lock(

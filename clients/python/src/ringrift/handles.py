@@ -19,9 +19,9 @@ from .cleanups import stack_of
 from .durations import to_seconds
 from .errors import CleanupCutShort
 from .exiting import awaited_threads, before_exit
+from .model import Seconds
 from .peers import close_followers
 from .process import hooks
-from .work import Seconds
 
 log = logging.getLogger("ringrift")
 

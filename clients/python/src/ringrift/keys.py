@@ -127,6 +127,6 @@ class Keys:
 
         A deleted key has the version None. A key that changes twice in quick succession may be seen once.
 
-        :param every: the time between two lists, with agents that are too old for long polls
+        :param every: the time between two lists, while the agent cannot wait for changes, as without a leader
         """
         return self._keys.each(lambda it: it.changes(prefix, every))

@@ -23,14 +23,12 @@ from .errors import (
     Forbidden,
     InvalidRequest,
     LimitExceeded,
-    NotFound,
     RingRiftError,
     Unauthorized,
 )
 from .lead_call import CallState, LeadCall
-from .model import Leader, read
+from .model import Leader, Seconds, read
 from .transport import Transport
-from .work import Seconds
 
 log = logging.getLogger("ringrift")
 
@@ -248,11 +246,15 @@ class Watch:
                 body["name"] = self._name
             try:
                 return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER)
-            except (NotFound, Unauthorized, Forbidden, LimitExceeded, InvalidRequest, ConfigurationError) as error:
+            except InvalidRequest as refused:
+                if self._name is None:
+                    raise
+                raise ConfigurationError(
+                    f"The agent refuses to lead with the name {self._name!r}: {refused}"
+                ) from refused
+            except (Unauthorized, Forbidden, LimitExceeded, ConfigurationError) as error:
                 if self._name is not None:
-                    raise ConfigurationError(
-                        f"lead with a name needs the cluster's token and an agent of 0.5.0 or later: {error}"
-                    ) from error
+                    raise ConfigurationError(f"lead with a name needs the cluster's token: {error}") from error
                 log.info("Cannot register with the agent, so each handover takes the full wait: %s", error)
                 self._task = None
         return await self._own.request("GET", "/leader", query={"lead": "true"}, timeout=_ASK_EVERY * 2)

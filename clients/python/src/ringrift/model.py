@@ -106,7 +106,7 @@ class WorkItem:
 
     :ivar status: pending, claimed, running, completed, failed or cancelled
     :ivar attempts: how many of its claims count
-    :ivar attempt: names the last claim; None with agents of the first version
+    :ivar attempt: names the last claim
     :ivar claimed_by: the node that holds it, or held it last
     :ivar result: of what is completed
     :ivar error: the last one, of everything else
@@ -116,7 +116,7 @@ class WorkItem:
     :ivar pending_message: the same for people
     :ivar inputs: the ids that it was submitted to depend on
     :ivar started_at: when its latest attempt began
-    :ivar history: its first and its latest attempts, eight at most; empty with agents before 0.3.0
+    :ivar history: its first and its latest attempts, eight at most
     :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
     :ivar sweep: the name of its sweep, in which it has a `number`
     """
@@ -155,7 +155,7 @@ class WorkItem:
 
     @property
     def last_attempt(self) -> int:
-        """The number of the last claim. Agents of the first version count them, which is as good to tell them apart by."""
+        """The number of the last claim: `attempt`, or `attempts` in an item that was made without one."""
         return self.attempts if self.attempt is None else self.attempt
 
     @property

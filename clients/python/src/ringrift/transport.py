@@ -158,7 +158,6 @@ class Transport:
         epoch: int | None = None,
         timeout: float | None = 30.0,
         answer_within: float = ANSWER_SECONDS,
-        has_fallback: bool = False,
         ask_room: tuple[str, str] | None = None,
     ) -> Any:
         """The answer's JSON, after as many attempts as it takes.
@@ -167,7 +166,6 @@ class Transport:
         :param key: the Idempotency-Key under which a change is made once; "": repeating it does no harm
         :param timeout: seconds for which to go on trying; None: for ever
         :param answer_within: seconds that one attempt may take, beside what the request says itself that it waits
-        :param has_fallback: the caller can do without this route, so a proxy that may be refusing it is not waited out
         :param ask_room: the path and the node id with which to ask, before a large body is sent, whether it has room
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
@@ -207,8 +205,7 @@ class Transport:
                 may_repeat = False
                 continue
             except RingRiftError as error:
-                is_outage = is_from_proxy(error) if has_fallback else self.is_outage(error)
-                is_unsure = is_outage or isinstance(error, (AgentUnreachable, OutcomeUnknown))
+                is_unsure = self.is_outage(error) or isinstance(error, (AgentUnreachable, OutcomeUnknown))
                 if not may_repeat and until is not None and is_unsure:
                     # It may have been done, and without its key it would be done again.
                     raise
@@ -243,7 +240,7 @@ class Transport:
         return self._large_bodies.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(_LARGE_AT_ONCE))
 
     async def _require_room(self, path: str, node_id: str, size: int) -> None:
-        """Raises only what passes. An older agent or a proxy may not know the route, and then the body is sent."""
+        """Raises only what passes. After any other refusal, the answer to the body itself decides."""
         try:
             await self._attempt("POST", path, {}, encode({"node_id": node_id, "bytes": size}), ANSWER_SECONDS)
         except ApiError as error:

@@ -71,7 +71,6 @@ class WorkQueue:
         :param options: those of `new_work`, such as `priority` and `max_attempts`
         :raises WorkFailed: an item has failed or was cancelled; the message has the worker's traceback
         :raises AlreadyExists: the name was used for other configs, another type or other options
-        :raises UpgradePending: the agents are older than 0.3.0
         """
         sweep = new_sweep(work_type, configs, name, window, progress, options)
         return sweep.watched(_results(self._run(sweep, ordered=True), return_exceptions))

@@ -107,9 +107,7 @@ class Tunnel:
 
     def _read_token(self) -> None:
         try:
-            # Operators of version 0.1 make no token ring.
-            secrets = (f"{self.address.name}-{suffix}" for suffix in ("token-ring", "credential"))
-            found: dict[str, Any] = next(filter(None, (self._kubectl.get("secret", name) for name in secrets)), {})
+            found = self._kubectl.get("secret", f"{self.address.name}-token-ring") or {}
             self._token = base64.b64decode(found.get("data", {}).get("token", "")).decode().strip() or None
             self._token_error = None
         except RingRiftError as error:

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 
-from ..errors import ApiError, Overloaded, RaftDisabled, RingRiftError, UpgradePending
+from ..errors import ApiError, Overloaded, RaftDisabled, RingRiftError
 from ..model import WorkItem
 from ..portal import Portal
 from ..switches import is_on
@@ -212,8 +212,8 @@ class OutputSender:
             self.is_suspended = isinstance(error, RaftDisabled)
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
             is_refused = isinstance(error, ApiError) and error.status < 500 and error.status != 429
-            if isinstance(error, UpgradePending) or (is_refused and not self._portal.inside.is_outage(error)):
-                raise _Unwanted from error  # The agents are too old, or the item is gone.
+            if is_refused and not self._portal.inside.is_outage(error):
+                raise _Unwanted from error  # For example, the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise
         self.is_suspended = False

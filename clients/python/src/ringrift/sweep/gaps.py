@@ -76,7 +76,7 @@ class GapFinder:
         return gaps
 
     async def _without_record(self) -> list[str]:
-        """Items from before 0.4.0 have no record, but the agent remembers the ids that it has forgotten."""
+        """Items that were added outside a sweep have no record, but the agent remembers the ids that it has forgotten."""
         by_stem: defaultdict[str, list[int]] = defaultdict(list)
         for found in filter(None, map(_NUMBERED.fullmatch, self._loose)):
             by_stem[found[1]].append(int(found[2]))

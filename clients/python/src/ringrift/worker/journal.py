@@ -76,7 +76,7 @@ async def fail_abandoned(request: Request, settings: Settings, node_id: str) -> 
                 with suppress(Forbidden, NotFound):
                     item = read(WorkItem, await request("GET", f"/work/{segment(work_id)}", timeout=None))
                     same = (item.attempt, item.created_at, item.claimed_by) == (attempt, created_at, node_id)
-                    if same and attempt is not None and item.status in ("claimed", "running"):
+                    if same and item.status in ("claimed", "running"):
                         log.warning(
                             "Work %s was claimed by a worker that crashed on this node. The attempt counts as failed.",
                             work_id,

@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ..errors import ApiError, NotFound
 from ..model import WorkItem
 from ..transport import Request
 from ..values import encode
@@ -39,7 +38,7 @@ class _Waiting:
 class ResultBatcher:
     """
     :param ahead: counts the items that the worker holds beyond its slots, with those that wait here
-    :param on_alone: is called for an item that cannot go into a batch, because it is large or the agent is old
+    :param on_alone: is called for an item that cannot go into a batch, because it is large
     :param release: gives back a claimed item that nobody waits for
     """
 
@@ -50,7 +49,6 @@ class ResultBatcher:
     release: Callable[[Document], Awaitable[object]]
 
     def __post_init__(self) -> None:
-        self._supported = True
         self._waiting: list[_Waiting] = []
         self._filled = asyncio.Event()
         self._sender: asyncio.Task[None] | None = None
@@ -59,7 +57,7 @@ class ResultBatcher:
         """None means that the caller has to report the item by itself, and deal with any refusal."""
         if self.ahead() <= 0:
             return None
-        if not self._supported or len(encode([item.config, result])) > _MAX_BYTES:
+        if len(encode([item.config, result])) > _MAX_BYTES:
             self.on_alone()
             return None
         report = {"work_id": item.work_id, "node_id": self.node_id, "attempt": item.last_attempt, "result": result}
@@ -86,18 +84,15 @@ class ResultBatcher:
                 with suppress(asyncio.TimeoutError):
                     await asyncio.wait_for(self._filled.wait(), _FILL_SECONDS)
             batch, self._waiting = self._waiting[:_MAX_ITEMS], self._waiting[_MAX_ITEMS:]
-            try:
-                if self._supported:
-                    await self._send(batch)
-            except Exception as error:  # noqa: BLE001 (each item meets the error again, in a request of its own)
-                self._supported = self._supported and not _is_refused_for_good(error)
+            with suppress(Exception):  # Each item meets the error again, in a request of its own.
+                await self._send(batch)
             for waiting in batch:
                 if not waiting.answer.done():
                     waiting.answer.set_result(None)
 
     async def _send(self, batch: list[_Waiting]) -> None:
         body = [{**waiting.report, "next_types": batch[-1].types} for waiting in batch]
-        answer = await self.request("POST", "/work-bulk/complete", body=body, key="", timeout=None, has_fallback=True)
+        answer = await self.request("POST", "/work-bulk/complete", body=body, key="", timeout=None)
         refused = {refusal["work_id"] for refusal in answer["refused"]}
         completed = [one for one in batch if one.report["work_id"] not in refused and not one.answer.done()]
         claimed = iter(answer["next"])
@@ -108,8 +103,3 @@ class ResultBatcher:
         for waiting in completed:
             if not waiting.answer.done():
                 waiting.answer.set_result(Reported(next(claimed, None)))
-
-
-def _is_refused_for_good(error: Exception) -> bool:
-    """Agents before 0.3.0 do not have the route, and a proxy may not allow it."""
-    return isinstance(error, NotFound) or (isinstance(error, ApiError) and error.status in (403, 405))

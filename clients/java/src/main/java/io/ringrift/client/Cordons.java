@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * Keeps new work away from a node, which can still finish what it holds. Safe for use by several threads.
  *
- * <p>{@link RingRift} lists what every call may throw. Agents before version 0.2 answer {@code NOT_FOUND}, and
- * {@code UPGRADE_PENDING} comes while a voter is that old.
+ * <p>{@link RingRift} lists what every call may throw.
  */
 public final class Cordons {
     /** The agent's default. Cordons of other owners, such as the operator, are independent. */

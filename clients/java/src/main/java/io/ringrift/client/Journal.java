@@ -102,7 +102,7 @@ final class Journal {
     private void failIfHeld(JsonNode entry) {
         find(entry.path(0).asText())
                 .map(WorkItem::new)
-                .filter(item -> Json.tree(entry(item)).equals(entry) && item.attempt() > 0)
+                .filter(item -> Json.tree(entry(item)).equals(entry))
                 .filter(item -> item.status().equals("claimed") || item.status().equals("running"))
                 .ifPresent(item -> {
                     Log.write(

@@ -65,7 +65,7 @@ public final class Keys {
     /**
      * Every key with a prefix, and then each that is written or deleted. The stream has no end: it blocks, outlasts
      * outages, and throws {@link java.util.concurrent.CancellationException} if its thread is interrupted. A key that
-     * changes twice in quick succession may be seen once. Agents that are too old for long polls are asked every second.
+     * changes twice in quick succession may be seen once.
      */
     public Stream<KeyChange> changes(String prefix) {
         return Stream.generate(new KeyFollower(api, prefix)::next).flatMap(List::stream);

@@ -193,7 +193,11 @@ final class LeaderWatch {
             try {
                 return agent.repeat(task + "/renew", body, ASK_EVERY);
             } catch (ApiException refused) {
-                if (!refused.is("NOT_FOUND", "UNAUTHORIZED", "FORBIDDEN", "LIMIT_EXCEEDED", "INVALID_REQUEST")) {
+                if (refused.is("INVALID_REQUEST") && name.isPresent()) {
+                    throw new ConfigurationException(
+                            "The agent refuses to lead with the name '" + name.get() + "': " + refused.getMessage());
+                }
+                if (!refused.is("UNAUTHORIZED", "FORBIDDEN", "LIMIT_EXCEEDED")) {
                     throw refused;
                 }
                 fallBack(refused);
@@ -206,8 +210,7 @@ final class LeaderWatch {
 
     private void fallBack(RingRiftException why) {
         if (name.isPresent()) {
-            throw new ConfigurationException(
-                    "lead with a name needs the cluster's token and an agent of 0.5.0 or later: " + why.getMessage());
+            throw new ConfigurationException("lead with a name needs the cluster's token: " + why.getMessage());
         }
         registers = false;
         Log.write(

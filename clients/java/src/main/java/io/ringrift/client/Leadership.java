@@ -82,7 +82,7 @@ public final class Leadership implements AutoCloseable {
             return this;
         }
 
-        /** Of the tasks in one pod that have this name, only one runs, so give each task its own. Needs an agent of 0.5.0 or later. */
+        /** Of the tasks in one pod that have this name, only one runs, so give each task its own. */
         public Builder name(String value) {
             if (!value.matches("[A-Za-z0-9._-]{1,64}")) {
                 throw new IllegalArgumentException(

@@ -21,7 +21,7 @@ final class Names {
     static void checkType(Api api, String type) {
         try {
             JsonNode stats = api.with(ONCE).get("/work/stats?by=type");
-            if (stats.has("types") && stats.path("more_types").asInt() == 0) {
+            if (stats.path("more_types").asInt() == 0) {
                 List<String> known = Json.elements(stats.path("types"))
                         .map(WorkType::new)
                         .filter(counts -> STATUSES.stream().anyMatch(status -> counts.count(status) > 0))
@@ -74,7 +74,7 @@ final class Names {
                                 + " and " + names.get(1) + ". To select one, use inSweep(name) or the filter 'sweep'.");
             }
         } catch (RingRiftException unanswered) {
-            // Older agents have no records, and the request that follows reports anything else.
+            // The request that follows reports what is wrong.
         }
     }
 

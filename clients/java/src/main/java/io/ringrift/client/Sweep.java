@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs one work item for each of many configs, and streams the results. It needs agents of version 0.3.0.
+ * Runs one work item for each of many configs, and streams the results.
  *
  * <p>Items are submitted while the stream is consumed. The cluster keeps each result for up to three days until the
  * stream has delivered it, and the stream outlasts outages. Close the stream if you may not read it to its end: an

@@ -50,10 +50,6 @@ final class SweepFeed {
     }
 
     private static String now(Api api) {
-        try {
-            return api.get("/work-ended?cursor=now").path("cursor").asText();
-        } catch (ApiException refused) {
-            throw refused.is("NOT_FOUND") ? refused.with("Sweeps need agents of version 0.3.0.") : refused;
-        }
+        return api.get("/work-ended?cursor=now").path("cursor").asText();
     }
 }

@@ -22,7 +22,7 @@ public record WorkItem(JsonNode json) {
         return json.path("work_type").asText();
     }
 
-    /** The name of its {@link Sweep}; empty if it has none, as always with agents before version 0.4.0. */
+    /** The name of its {@link Sweep}; empty if it has none. */
     public Optional<String> sweep() {
         return Json.text(json, "sweep");
     }
@@ -51,19 +51,19 @@ public record WorkItem(JsonNode json) {
         return OVER.contains(status());
     }
 
-    /** The number of the last claim, higher with each one; 0 with agents of the first version, which do not number them. */
+    /** The number of the last claim, higher with each one. */
     public int attempt() {
         return json.path("attempt").asInt();
     }
 
-    /** How often it was given back without using an attempt; 0 with agents before version 0.2. */
+    /** How often it was given back without using an attempt. */
     public int interruptions() {
         return json.path("interruptions").asInt();
     }
 
     /**
      * Why it is pending: {@code dependencies}, {@code retry_pause}, {@code not_before}, {@code paused}, {@code limit},
-     * {@code busy} or {@code no_worker}. Only {@link WorkQueue#get} and {@link WorkQueue#list} tell, from version 0.2.
+     * {@code busy} or {@code no_worker}. Only {@link WorkQueue#get} and {@link WorkQueue#list} tell.
      */
     public Optional<String> pendingReason() {
         return Json.text(json, "pending_reason");
@@ -143,12 +143,12 @@ public record WorkItem(JsonNode json) {
         return Instant.parse(json.path("created_at").asText());
     }
 
-    /** When its latest attempt began; empty with agents before version 0.3.0. */
+    /** When its latest attempt began. */
     public Optional<Instant> startedAt() {
         return Json.text(json, "started_at").map(Instant::parse);
     }
 
-    /** Its first and its latest attempts, eight at most; empty with agents before version 0.3.0. */
+    /** Its first and its latest attempts, eight at most. */
     public List<PastAttempt> history() {
         return Json.elements(json.path("history")).map(PastAttempt::new).toList();
     }

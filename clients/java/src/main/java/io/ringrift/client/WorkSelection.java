@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * The work items of a sweep, or those whose ids have a prefix, to be changed together. It needs agents of version 0.3.0.
+ * The work items of a sweep, or those whose ids have a prefix, to be changed together.
  * Each change passes over the items that it does not apply to, and returns how many it has changed.
  */
 public final class WorkSelection {

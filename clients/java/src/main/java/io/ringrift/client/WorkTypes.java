@@ -5,8 +5,7 @@ import java.util.List;
 /**
  * Limits and pauses types of work in the whole cluster. Work that is held goes on. Safe for use by several threads.
  *
- * <p>{@link RingRift} lists what every call may throw. Agents before version 0.2 refuse all of this, and
- * {@code UPGRADE_PENDING} comes while a voter is that old.
+ * <p>{@link RingRift} lists what every call may throw.
  */
 public final class WorkTypes {
     private final Api api;

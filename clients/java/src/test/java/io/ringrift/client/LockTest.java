@@ -181,27 +181,14 @@ class LockTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "PT0S,      false, wait_seconds, 0",
-        "PT-1S,     false, wait_seconds, 0",
-        "PT0.0001S, false, wait_ms,      1",
-        "PT0.9S,    false, wait_ms,      900",
-        "PT2.5S,    false, wait_ms,      2500",
-        "PT2S,      false, wait_seconds, 2",
-        "P9999D,    false, wait_seconds, 20",
-        "PT0.0001S, true,  wait_seconds, 1",
-        "PT2.5S,    true,  wait_seconds, 3"
-    })
-    void theAgentDoesTheWaiting(Duration wait, boolean isOlder, String field, String value) throws IOException {
-        Answer unknown = new Answer(
-                400, "{\"error\": \"No.\", \"code\": \"INVALID_REQUEST\", \"details\": {\"unknown\": [\"wait_ms\"]}}");
-        try (StubAgent agent = new StubAgent(asked -> isOlder && asked.body().has("wait_ms") ? unknown : heldBy("a"))) {
+    @CsvSource({"PT0S, 0", "PT-1S, 0", "PT0.0001S, 1", "PT0.9S, 900", "PT2.5S, 2500", "P9999D, 20000"})
+    void theAgentDoesTheWaiting(Duration wait, String millis) throws IOException {
+        try (StubAgent agent = StubAgent.inTurn(heldBy("a"))) {
             client(agent).locks().acquire("shard", "a", Duration.ofSeconds(30), wait);
 
             assertThat(agent.asked())
-                    .hasSize(isOlder ? 2 : 1)
-                    .last()
-                    .returns(value, asked -> asked.body().path(field).asText());
+                    .singleElement()
+                    .returns(millis, asked -> asked.body().path("wait_ms").asText());
         }
     }
 

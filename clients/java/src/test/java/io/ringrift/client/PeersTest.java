@@ -113,13 +113,13 @@ class PeersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"403, FORBIDDEN, FORBIDDEN", "404, NOT_FOUND, UPGRADE_PENDING", "401, UNAUTHORIZED, UNAUTHORIZED"})
-    void aRefusalIsThrownAfterAnEmptyList(int status, String code, String thrown) {
+    @CsvSource({"403, FORBIDDEN", "404, NOT_FOUND", "401, UNAUTHORIZED"})
+    void aRefusalIsThrownAfterAnEmptyList(int status, String code) {
         Iterator<List<Peer>> lists = afterTheFirstList();
         answers.add(Answer.refused(status, code));
 
         assertThat(lists.next()).isEmpty();
-        assertThatExceptionOfType(ApiException.class).isThrownBy(lists::next).matches(it -> it.is(thrown));
+        assertThatExceptionOfType(ApiException.class).isThrownBy(lists::next).matches(it -> it.is(code));
     }
 
     @ParameterizedTest
@@ -143,11 +143,6 @@ class PeersTest {
     void theCurrentPeersAreOnlyRead() {
         assertThat(client.currentPeers()).containsExactly(new Peer("a", "h", true), new Peer("b", "h", false));
         assertThat(agent.asked()).singleElement().matches(asked -> asked.is("GET", "/peers"));
-
-        answers.add(Answer.refused(405, "METHOD_NOT_ALLOWED"));
-        assertThatExceptionOfType(ApiException.class)
-                .isThrownBy(client::currentPeers)
-                .matches(it -> it.is("UPGRADE_PENDING"));
     }
 
     @Test

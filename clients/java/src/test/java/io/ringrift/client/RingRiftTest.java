@@ -42,22 +42,20 @@ class RingRiftTest {
     }
 
     @Test
-    void workPausesBetweenAttemptsByDefaultUnlessTheAgentsAreTooOld() throws IOException {
+    void refusedWorkIsNotSentAgainWithoutItsHeartbeatAndPause() throws IOException {
         Answer unknown = new Answer(400, """
-                {"error": "No.", "code": "INVALID_REQUEST", "details": {"0.retry_seconds": "is not known"}}""");
-        try (StubAgent agent = StubAgent.inTurn(unknown, Answer.ok("{\"items\": [{\"work_id\": \"w\"}]}"))) {
-            assertThat(builder(agent.url())
-                            .build()
-                            .work()
-                            .submit(NewWork.of("t"))
-                            .id())
-                    .isEqualTo("w");
+                {"error": "No.", "code": "INVALID_REQUEST", "details": {"unknown": ["0.retry_seconds"]}}""");
+        for (Answer refusal : List.of(unknown, Answer.refused(503, "UPGRADE_PENDING"))) {
+            try (StubAgent agent = StubAgent.inTurn(refusal, Answer.ok("{\"items\": [{\"work_id\": \"w\"}]}"))) {
+                WorkQueue queue = builder(agent.url()).build().work();
 
-            assertThat(agent.asked())
-                    .extracting(asked -> asked.body().toString())
-                    .containsExactly(
-                            "[{\"work_type\":\"t\",\"heartbeat_seconds\":60,\"retry_seconds\":5}]",
-                            "[{\"work_type\":\"t\"}]");
+                assertThatExceptionOfType(ApiException.class)
+                        .isThrownBy(() -> queue.submit(NewWork.of("t")))
+                        .matches(refused -> refused.status() == refusal.status());
+                assertThat(agent.asked())
+                        .extracting(asked -> asked.body().toString())
+                        .containsExactly("[{\"work_type\":\"t\",\"heartbeat_seconds\":60,\"retry_seconds\":5}]");
+            }
         }
     }
 

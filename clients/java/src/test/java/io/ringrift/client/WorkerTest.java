@@ -189,31 +189,19 @@ class WorkerTest {
     }
 
     @Test
-    void shortWorkTakesOneRequestWhereAgentsKnowHow() throws Exception {
-        for (boolean knows : new boolean[] {true, false}) {
-            Answer unknown = new Answer(
-                    400,
-                    "{\"error\": \"No.\", \"code\": \"INVALID_REQUEST\", \"details\": {\"next_types\": \"is not known\"}}");
-            Answer next = Answer.ok("{\"work_id\": \"w\", \"next\": " + ITEM.replace("\"w\"", "\"v\"") + "}");
-            List<String> done = new CopyOnWriteArrayList<>();
-            try (StubAgent agent = agent(question -> !question.body().has("next_types")
-                            ? DONE
-                            : !knows ? unknown : question.target().contains("/w/") ? next : DONE);
-                    Worker worker = worker(agent)
-                            .on("t", work -> done.add(work.id()))
-                            .startsAfter(PATIENCE)
-                            .start()) {
-                String last = knows ? "/work/v/complete" : "/work/w/complete";
-                int requests = knows ? 1 : 2;
-                await().atMost(PATIENCE)
-                        .until(() -> agent.asked().stream()
-                                        .filter(asked -> asked.is("POST", last))
-                                        .count()
-                                == requests);
-                assertThat(done).isEqualTo(knows ? List.of("w", "v") : List.of("w"));
-                assertThat(agent.asked().stream().anyMatch(asked -> isStep(asked, "start")))
-                        .isEqualTo(!knows);
-            }
+    void shortWorkTakesOneRequest() throws Exception {
+        Answer next = Answer.ok("{\"work_id\": \"w\", \"next\": " + ITEM.replace("\"w\"", "\"v\"") + "}");
+        List<String> done = new CopyOnWriteArrayList<>();
+        try (StubAgent agent =
+                        agent(asked -> isStep(asked, "complete") && asked.body().has("next_types") ? next : DONE);
+                Worker worker = worker(agent)
+                        .on("t", work -> done.add(work.id()))
+                        .startsAfter(PATIENCE)
+                        .start()) {
+            await().atMost(PATIENCE)
+                    .until(() -> agent.asked().stream().anyMatch(asked -> asked.is("POST", "/work/v/complete")));
+            assertThat(done).containsExactly("w", "v");
+            assertThat(agent.asked()).noneMatch(asked -> isStep(asked, "start"));
         }
     }
 
@@ -371,30 +359,6 @@ class WorkerTest {
         assertThat(refused.path("error").asText()).contains("up to 30 days", "no input yet");
     }
 
-    @Test
-    void withOlderAgentsAPostponementIsAFailureThatSaysSo() throws IOException {
-        Answer noRoute = new Answer(404, "{\"error\": \"There is nothing at this path.\", \"code\": \"NOT_FOUND\"}");
-        try (StubAgent agent = agent(asked -> isStep(asked, "postpone")
-                        ? noRoute
-                        : asked.body().path("retry_seconds").asInt() > 3_600
-                                ? Answer.refused(400, "INVALID_REQUEST")
-                                : DONE);
-                Worker worker = worker(agent)
-                        .on("t", work -> {
-                            throw WorkFailure.postpone("quota", Duration.ofDays(1));
-                        })
-                        .start()) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(agent.asked())
-                            .filteredOn(
-                                    asked -> asked.body().path("retry_seconds").asInt() == 3_600)
-                            .singleElement()
-                            .extracting(asked -> asked.body().path("error").asText())
-                            .asString()
-                            .contains("quota", "costs an attempt", "an hour at most"));
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"false, release", "true, complete"})
     void aFunctionThatCatchesItsInterruptCompletesOnlyIfItSaysSo(boolean finished, String step) throws IOException {
@@ -460,8 +424,8 @@ class WorkerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"409, WRONG_STATE", "404, NOT_FOUND", "503, UPGRADE_PENDING"})
-    void olderAgentsGetWorkBackAsAFailureWithoutAPause(int status, String code) throws Exception {
+    @CsvSource({"409, WRONG_STATE", "400, INVALID_REQUEST"})
+    void aRefusedReleaseDoesNotBecomeAFailure(int status, String code) throws Exception {
         try (StubAgent agent = agent(asked -> isStep(asked, "release") ? Answer.refused(status, code) : DONE)) {
             try (Worker worker = worker(agent)
                     .grace(Duration.ZERO)
@@ -469,9 +433,9 @@ class WorkerTest {
                     .start()) {
                 said(agent, "start");
             }
-            JsonNode given = said(agent, "fail");
-            assertThat(given.path("error").asText()).isEqualTo("its worker was ended");
-            assertThat(given.path("retry_seconds").asInt(-1)).isZero();
+            assertThat(agent.asked())
+                    .anyMatch(asked -> isStep(asked, "release"))
+                    .noneMatch(asked -> isStep(asked, "fail"));
         }
     }
 
