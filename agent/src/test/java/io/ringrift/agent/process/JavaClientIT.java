@@ -473,8 +473,9 @@ class JavaClientIT {
         assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
     }
 
+    /** With {@code ringrift.manual}, hack/released-clients names the files of a release. */
     private static String firstExample(String page, String heading) throws IOException {
-        return Files.readString(Path.of("..", page))
+        return Files.readString(Path.of(System.getProperty("ringrift.manual", ".."), page))
                 .split(heading)[1]
                 .split("```java\n")[1]
                 .split("```")[0];
