@@ -148,14 +148,6 @@ async function followSweep(page, agent) {
   assert.equal(await page.locator("body img, [onerror]").count(), 0);
   await assertAccessible(page);
   await assertFits(page);
-
-  // Older agents do not have the route.
-  await page.route(/\/work-sweeps/, (route) => route.fulfill({ status: 404, json: { error: "There is nothing at this path", code: "NOT_FOUND" } }));
-  await page.locator("#sweep", { hasText: /^2 of 5 ended/ }).waitFor();
-  assert.ok(page.url().endsWith("#work?prefix=grid-"));
-  assert.ok(await page.locator("#sweeps").isHidden());
-  assert.equal(await page.locator("#work-problem").textContent(), "");
-  await page.unrouteAll();
 }
 
 test("leads from 40,000 work items to why one of them failed, can be used while it changes, and only reads", async () => {

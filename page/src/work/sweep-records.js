@@ -7,7 +7,6 @@ import { isPaused, queryOf } from "./model.js";
 
 /**
  * @typedef {object} Sweeps
- * @property {boolean} supported false if the agent or the leader is too old to keep records
  * @property {Sweep[]} all those that match the prefix and the type, newest first
  * @property {Sweep | null} selected
  */
@@ -23,19 +22,11 @@ export class SweepRecords {
 
   /** @param {import("./model.js").Selection} selection @returns {Promise<Sweeps>} */
   async read({ sweep, prefix, type }) {
-    try {
-      const [all, record] = await Promise.all([this.#list(prefix), sweep ? one(sweep) : null]);
-      const current = all.map((each) => (each.name === record?.name ? record : each));
-      const paused = await pausedTypes([...current, record]);
-      const marked = (/** @type {Sweep} */ each) => ({ ...each, paused: paused.has(each.work_type) });
-      return { supported: true, all: current.filter((each) => type === "" || each.work_type === type).map(marked), selected: record && marked(record) };
-    } catch (problem) {
-      const { cause, code } = /** @type {import("../net.js").Refusal} */ (problem);
-      if (cause === 404 || code === "UPGRADE_PENDING") {
-        return { supported: false, all: [], selected: null };
-      }
-      throw problem;
-    }
+    const [all, record] = await Promise.all([this.#list(prefix), sweep ? one(sweep) : null]);
+    const current = all.map((each) => (each.name === record?.name ? record : each));
+    const paused = await pausedTypes([...current, record]);
+    const marked = (/** @type {Sweep} */ each) => ({ ...each, paused: paused.has(each.work_type) });
+    return { all: current.filter((each) => type === "" || each.work_type === type).map(marked), selected: record && marked(record) };
   }
 
   /** @param {string} prefix */

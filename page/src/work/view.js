@@ -98,11 +98,6 @@ export class WorkView {
       // A voter in shadow mode still answers from its copy.
       return OFF;
     }
-    if (selection.sweep && !sweeps.supported) {
-      // With older agents, a sweep is only a prefix.
-      location.replace(hashOf({ ...selection, sweep: "", prefix: `${selection.sweep}-` }));
-      return;
-    }
     find("work-panels").hidden = false;
     const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service().ok)));
     return results.find((result) => result.status === "rejected")?.reason;
