@@ -44,7 +44,6 @@ final class ClusterClient {
      */
     record Status(String group, boolean awaitsRestore, boolean lost) {}
 
-    /** Operators before 0.7.0 look for the words of this message. */
     static final class UnreachableException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -35,6 +35,7 @@ import java.util.OptionalLong;
  * @param sinceEpoch the first epoch of this node's unbroken leadership; 0 unless it names itself as the leader
  * @param draining it hands leadership over and stands no more
  * @param voterPorts where the configured voters listen for Raft, by node id, as they said themselves; without this node and those that were not heard yet
+ * @param versionProblem names a voter that is too old for this agent, and the way out
  * @param disk unknown to the cores; it is added for the routes and metrics
  */
 @RecordBuilder
@@ -58,6 +59,7 @@ public record AgentView(
         Map<String, Address> voterPorts,
         FallbackState membershipFallback,
         FallbackState consensusFallback,
+        Optional<String> versionProblem,
         DiskHealth disk)
         implements AgentViewBuilder.With {
 
@@ -67,6 +69,9 @@ public record AgentView(
      * and a leader cannot hand over while it takes somebody in.
      */
     public Optional<String> notReady() {
+        if (versionProblem.isPresent()) {
+            return versionProblem;
+        }
         if (!joined) {
             return Optional.of("This agent has not heard from any peer yet, so it has no view of the cluster.");
         }

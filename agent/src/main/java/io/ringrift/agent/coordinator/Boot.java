@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * What a run starts with.
  *
+ * @param version this agent's release
  * @param instanceId 64 random bits, fresh at every start
  * @param incarnation epoch milliseconds at the start, and higher than any former run's that is remembered
  * @param remembered what a former run made durable of its promises
@@ -14,4 +15,9 @@ import java.util.Optional;
  * @param disk what the disk remembers of Raft, if it holds a group's log: others have to hear of that group from the first word on
  */
 public record Boot(
-        long instanceId, long incarnation, Remembered remembered, boolean raftOnly, Optional<PeerDisk> disk) {}
+        String version,
+        long instanceId,
+        long incarnation,
+        Remembered remembered,
+        boolean raftOnly,
+        Optional<PeerDisk> disk) {}

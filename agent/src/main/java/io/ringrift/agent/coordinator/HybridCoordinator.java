@@ -294,6 +294,7 @@ public final class HybridCoordinator {
                 raft.voterPorts(),
                 membership.fallback(),
                 leadership.fallback(),
+                raft.versionProblem(),
                 DiskHealth.UNKNOWN);
     }
 

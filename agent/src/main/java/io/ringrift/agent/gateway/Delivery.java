@@ -24,7 +24,7 @@ final class Delivery {
         this.how = how;
         this.request = request;
         this.encoded = request.encode();
-        this.lane = Lanes.Kind.of(how, isCalled, request.command(), encoded.length);
+        this.lane = Lanes.Kind.of(isCalled, request.command(), encoded.length);
         this.latest = latest;
     }
 }

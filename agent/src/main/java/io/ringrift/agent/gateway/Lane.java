@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  * messages as may be are under way. On one event loop only.
  */
 final class Lane {
+    /** Without the query, a leader of 0.10.0 leaves the newer parts out of its answers. */
     static final String PATH = "/cluster/state?reads=" + EntryKinds.NEWEST;
 
     private static final String CONTENT_TYPE = "application/octet-stream";
@@ -118,8 +119,7 @@ final class Lane {
 
     private void post(List<Waiting> batch) {
         sent.add(batch);
-        byte[] message = StateBatch.encode(new StateBatch.Asked(
-                wait.toMillis(), batch.stream().map(Waiting::item).toList()));
+        byte[] message = StateBatch.encode(batch.stream().map(Waiting::item).toList());
         transport
                 .exchange(to, Ask.post(PATH, CONTENT_TYPE, Buffer.buffer(message)), TIMEOUT.plus(wait))
                 .map(answer -> outcomes(answer, batch.size()))

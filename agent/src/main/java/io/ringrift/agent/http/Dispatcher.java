@@ -138,7 +138,6 @@ public final class Dispatcher {
     /** No route has this path. */
     void notFound(HttpServerRequest request) {
         Exchange exchange = begin(request, Exchange.UNMATCHED);
-        // The start of this text is promised: released clients detect an older agent by it.
         responder.fail(
                 exchange,
                 new ApiException(

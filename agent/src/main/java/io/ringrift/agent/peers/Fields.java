@@ -130,7 +130,7 @@ final class Fields {
         return unknown;
     }
 
-    /** The same, for what former versions do not send. */
+    /** The same for a field that may be absent. */
     <T extends Enum<T> & Token> T optionalToken(String name, T unknown) throws Malformed {
         return json.containsKey(name) ? token(name, unknown) : unknown;
     }

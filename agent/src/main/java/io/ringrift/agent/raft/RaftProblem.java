@@ -4,7 +4,7 @@ import io.ringrift.agent.config.Token;
 import java.util.Optional;
 
 /**
- * Tells programs why the Raft peer does not run. Operators before 0.7.0 match the sentence beside it, so that must stay.
+ * Tells programs why the Raft peer does not run.
  *
  * @param cluster whose state is on a foreign disk, if the disk says so
  */

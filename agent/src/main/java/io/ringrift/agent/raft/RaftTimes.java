@@ -25,7 +25,6 @@ public record RaftTimes(Duration min, Duration max, Duration lease, Duration alw
             case STEADY -> millis(150, 120, 0, 0);
             case THROTTLED -> millis(500, 400, 0, 0);
             // TCP's back-off turns a cut of 1 s into a silence of 1.7 s.
-            // The lease must equal that of THROTTLED, which older voters of the same group run.
             case PATIENT -> millis(150, 400, 2_200, 2_200);
         };
     }

@@ -14,11 +14,11 @@ import java.util.Optional;
  * @param holds the sender's disk holds that group's log
  * @param lost the sender holds the log and found a majority of the group's disks gone
  * @param disk what the sender's disk holds of that group
- * @param own all that the sender's disk remembers; empty where there is no peer, and of agents that do not tell
+ * @param own all that the sender's disk remembers; empty where there is no peer
  * @param room what room there is on that disk
  * @param log the sender's disk holds that group's log, whether a peer runs on it or not, and whether Raft is on there or not
  * @param led the sender's peer is in that group and knows its leader
- * @param reads the highest kind of log entry that the sender reads; 0 if it does not say
+ * @param tooOld the sender runs a release whose status cannot be read, so the other values say nothing
  */
 @RecordBuilder
 public record VoterStatus(
@@ -32,7 +32,7 @@ public record VoterStatus(
         DiskUse.Room room,
         boolean log,
         boolean led,
-        int reads)
+        boolean tooOld)
         implements VoterStatusBuilder.With {
     /** Nothing is known of any group. */
     public static final VoterStatus NONE = new VoterStatus(Optional.empty(), 0, List.of(), false, false, Disk.UNKNOWN);
@@ -44,12 +44,23 @@ public record VoterStatus(
     /** Without what came later; a peer that runs is taken for one that has a leader. */
     public VoterStatus(
             Optional<PeerId> peer, long incarnation, List<PeerId> founders, boolean holds, boolean lost, Disk disk) {
-        this(peer, incarnation, founders, holds, lost, disk, Optional.empty(), DiskUse.Room.ENOUGH, holds, holds, 0);
+        this(
+                peer,
+                incarnation,
+                founders,
+                holds,
+                lost,
+                disk,
+                Optional.empty(),
+                DiskUse.Room.ENOUGH,
+                holds,
+                holds,
+                false);
     }
 
     /** What a voter's disk holds. */
     public enum Disk implements Token {
-        /** A log, or nobody can say yet, or the sender is an agent that does not. */
+        /** A log, or nobody can say yet. */
         UNKNOWN,
         /** Nothing, and the sender knows that no other disk holds the group either: it founds the next one with all others that say so. */
         NEW,

@@ -118,8 +118,7 @@ public final class LocalLog implements StateLog {
         return peer.get().map(gate::status).orElse(LeaderGate.Status.NOT_LEADER);
     }
 
-    @Override
-    public WritableKinds kinds() {
+    private WritableKinds kinds() {
         return peer.get().map(Peer::kinds).orElse(WritableKinds.NONE);
     }
 

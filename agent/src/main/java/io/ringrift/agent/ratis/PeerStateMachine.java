@@ -11,7 +11,6 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.WorkEvents;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
-import io.ringrift.agent.state.compat.StateKinds;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.io.BufferedInputStream;
@@ -58,7 +57,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private final EntryClock clock;
     private final PeerHooks hooks;
     private volatile long leaderSince = System.nanoTime();
-    private volatile StateKinds kinds = StateKinds.EMPTY;
+    private volatile int appliedKind = EntryKinds.FIRST;
     private volatile long stateBytes;
     private volatile long appliedEpoch;
     private volatile SegmentSync segments;
@@ -121,8 +120,8 @@ final class PeerStateMachine extends BaseStateMachine {
         return leaderSince;
     }
 
-    StateKinds kinds() {
-        return kinds;
+    int appliedKind() {
+        return appliedKind;
     }
 
     // ---- Ratis
@@ -220,18 +219,15 @@ final class PeerStateMachine extends BaseStateMachine {
         Applied applied;
         WorkEvents work = new WorkEvents();
         boolean wasPiece;
-        boolean wasDowngrade;
         boolean wasEmpty = stateBytes == 0;
         lock.beginWrite();
         try {
             Optional<String> restoring = state.restoring();
             state.observe(transaction.getStateMachineContext() instanceof Pending ? work : WorkObserver.NONE);
-            long downgrades = state.downgrades();
             applied = state.apply(data);
             hooks.applied(entry, state);
-            wasDowngrade = state.downgrades() > downgrades;
             wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
-            kinds = state.kinds();
+            appliedKind = state.appliedKind();
             appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -247,9 +243,7 @@ final class PeerStateMachine extends BaseStateMachine {
             lock.endWrite();
         }
         // A snapshot in the middle of a restore would write all pieces again, and be outdated by the last one.
-        if ((snapshots.applied(data.length) && !wasPiece)
-                || wasDowngrade
-                || EntryKinds.kind(data) == EntryKinds.RAISE_TOKENS) {
+        if (snapshots.applied(data.length) && !wasPiece) {
             snapshot();
         }
         if (transaction.getStateMachineContext() instanceof Pending pending) {
@@ -316,7 +310,7 @@ final class PeerStateMachine extends BaseStateMachine {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
-            kinds = state.kinds();
+            appliedKind = state.appliedKind();
             appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             setLastAppliedTermIndex(index);

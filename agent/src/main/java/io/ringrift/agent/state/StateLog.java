@@ -1,6 +1,5 @@
 package io.ringrift.agent.state;
 
-import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.tables.StateUse;
@@ -46,9 +45,6 @@ public interface StateLog {
 
     /** This node leads by Raft, and may act again as soon as a majority of the voters answers in time, or its state is loaded. */
     boolean isLeaseLapsed();
-
-    /** Which kinds of entry this node may write now, if it leads. */
-    WritableKinds kinds();
 
     /** What time it is for the state, in milliseconds since 1970. Throws {@link StateLogException} where no peer runs here. */
     long nowMillis();

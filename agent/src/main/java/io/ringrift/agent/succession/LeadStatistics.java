@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Measures what elections cost the functions behind this agent, for drills and the dry run. Not thread-safe. */
 public final class LeadStatistics {
-    /** Clients put this into the task's id, because older agents refuse a field that they do not know. */
+    /** A fenced client begins its task's id with this. */
     private static final String FENCED_PREFIX = "fenced-";
 
     /** A live client asks twice a second. */

@@ -170,6 +170,23 @@ class ReadRoutesTest {
         }
     }
 
+    /** Such a client makes the next leader wait 8 s, so a dashboard must not be taken for one. */
+    @Test
+    void onlyACallerThatSaysSoCountsAsRunningAFunctionWithoutATask() {
+        try (TestAgent agent = TestAgent.standard()) {
+            agent.send(HttpRequest.newBuilder(agent.uri("/leader")).header("User-Agent", "Python/3.12 aiohttp/3.9.5"));
+            agent.get("/leader?lead=false");
+            assertThat(isUnfenced(agent)).isFalse();
+
+            agent.get("/leader?lead=true");
+            assertThat(isUnfenced(agent)).isTrue();
+        }
+    }
+
+    private static boolean isUnfenced(TestAgent agent) {
+        return TestAgent.json(agent.get("/status")).getJsonObject("lead").getBoolean("unfenced");
+    }
+
     @Test
     void onlyALeaderWhoseLeaseIsInForceClaimsToBeIt() {
         for (boolean mayAct : List.of(true, false)) {

@@ -290,6 +290,7 @@ final class TestAgent implements AutoCloseable {
                 Map.of(),
                 new FallbackState(false, false, Optional.empty(), Optional.empty(), 0),
                 new FallbackState(false, false, Optional.empty(), Optional.empty(), 0),
+                Optional.empty(),
                 DiskHealth.UNKNOWN);
     }
 

@@ -74,13 +74,39 @@ class HybridCoordinatorTest {
     @Test
     void theVeryFirstMessageTellsOfTheGroupOnTheDisk() {
         PeerId peer = new PeerId("a", "1");
-        Boot boot = new Boot(1, 100, Remembered.NOTHING, false, Optional.of(new PeerDisk(peer, 1, List.of(peer))));
+        Boot boot = new Boot(
+                "0.11.0", 1, 100, Remembered.NOTHING, false, Optional.of(new PeerDisk(peer, 1, List.of(peer))));
         core = new HybridCoordinator(boot, config.build(), STATUS, swim, new SplittableRandom(1), at(0));
 
         assertThat(core.tick(at(0)))
                 .filteredOn(Effect.Send.class::isInstance)
                 .isNotEmpty()
                 .allMatch(sent -> ((Effect.Send) sent).message().from().raft().incarnation() == 1);
+    }
+
+    @Test
+    void besideAVoterThatIsTooOldItSaysSoOnceAndIsUnreadyUntilThatIsUpgraded() {
+        config = config.raft(true, List.of("a", "b"), 0);
+        core = core();
+        List<Effect> effects = new ArrayList<>(core.receive(1, pollOfTooOld(PEER), "10.0.0.2", at(1)));
+        effects.addAll(core.receive(2, pollOfTooOld(PEER), "10.0.0.2", at(2)));
+
+        String why = core.view(at(2)).notReady().orElseThrow();
+        assertThat(why).contains("voter b", "before 0.7.0", "(0.11.0)", "to 0.10.0 first");
+        assertThat(effects)
+                .filteredOn(Effect.Complain.class::isInstance)
+                .containsExactly(new Effect.Complain("[Raft] " + why));
+        assertThat(state("b", 2)).isEqualTo(MemberState.ALIVE);
+
+        receive(new Identity("b", 3, 200), poll(), 3);
+        assertThat(core.view(at(3)).notReady()).isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsTooOldAndDoesNotVoteIsNoObstacle() {
+        core.receive(1, pollOfTooOld(PEER), "10.0.0.2", at(1));
+
+        assertThat(core.view(at(1)).notReady()).isEmpty();
     }
 
     @Test
@@ -237,7 +263,7 @@ class HybridCoordinatorTest {
     void withoutSwimHttpDecidesAndSaysSo() {
         config = config.modes(MembershipMode.HYBRID, ConsensusMode.BULLY);
         HybridCoordinator bare = new HybridCoordinator(
-                new Boot(1, 100, Remembered.NOTHING, false, Optional.empty()),
+                new Boot("0.11.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
                 config.build(),
                 STATUS,
                 new SwimOff(),
@@ -324,7 +350,7 @@ class HybridCoordinatorTest {
 
     private HybridCoordinator core() {
         HybridCoordinator made = new HybridCoordinator(
-                new Boot(1, 100, Remembered.NOTHING, false, Optional.empty()),
+                new Boot("0.11.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
                 config.build(),
                 STATUS,
                 swim,
@@ -400,14 +426,22 @@ class HybridCoordinatorTest {
         return new Message.Target(Optional.of(SELF.nodeId()), OptionalLong.of(SELF.instanceId()));
     }
 
+    private static Message pollOfTooOld(Identity from) {
+        return new Message("test", sender(from, VoterStatus.NONE.withTooOld(true)), toSelf(), poll());
+    }
+
     private static Message.Sender sender(Identity identity) {
+        return sender(identity, VoterStatus.NONE);
+    }
+
+    private static Message.Sender sender(Identity identity, VoterStatus raft) {
         return new Message.Sender(
                 identity,
                 Optional.of("host-" + identity.nodeId()),
                 new Ports(8770, 7947, 4321),
                 new Member.Modes(MembershipMode.HTTP, ConsensusMode.BULLY, OptionalLong.empty()),
                 new BullyStatus(0, 0, true, false, 0, Source.BULLY, false),
-                VoterStatus.NONE);
+                raft);
     }
 
     private static Body poll() {

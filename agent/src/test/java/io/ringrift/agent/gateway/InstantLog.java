@@ -2,8 +2,6 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.compat.StateKinds;
-import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.util.List;
@@ -27,7 +25,8 @@ final class InstantLog implements StateLog {
 
     @Override
     public synchronized CompletionStage<List<Outcome>> submit(List<byte[]> commands) {
-        List<byte[]> results = state.apply(ReplicatedState.batch(state.epoch(), nowMillis(), commands))
+        List<byte[]> results = state.apply(
+                        ReplicatedState.batch(EntryKinds.USUAL, state.epoch(), nowMillis(), commands))
                 .results();
         listener.run();
         return CompletableFuture.completedFuture(
@@ -53,11 +52,6 @@ final class InstantLog implements StateLog {
     @Override
     public boolean isLeaseLapsed() {
         return false;
-    }
-
-    @Override
-    public WritableKinds kinds() {
-        return new WritableKinds(StateKinds.EMPTY, List.of(), EntryKinds.NEWEST, EntryKinds.FIRST);
     }
 
     @Override

@@ -66,23 +66,16 @@ class MessageCodecTest {
         return ((Body.Bully) MessageCodec.decode(newer).orElseThrow().body()).message();
     }
 
-    /** Their peers run with and without a leader, and only who leads says so. */
     @Test
-    void ofTheFirstVersionOnlyALeaderIsTakenForOneThatKnowsALeader() {
-        JsonObject message = MessageCodec.encode(Messages.with(new Body.Noted()));
-        JsonObject from = message.getJsonObject("from");
-        from.getJsonObject("raft").put("holds", true).remove("led");
-        from.getJsonObject("election").put("leads", 0).put("source", "raft");
-        assertThat(MessageCodec.decode(message).orElseThrow().from().raft().led())
-                .isFalse();
+    void aSenderThatDoesNotSayWhatItReadsIsTooOldAndStillAMember() {
+        Message message = Messages.with(new Body.Noted());
+        JsonObject json = MessageCodec.encode(message);
+        json.getJsonObject("from").put("raft", JsonObject.of("incarnation", 1, "holds", true));
 
-        from.getJsonObject("election").put("leads", 4).put("source", "bully");
-        assertThat(MessageCodec.decode(message).orElseThrow().from().raft().led())
-                .isFalse();
+        Message.Sender sender = MessageCodec.decode(json).orElseThrow().from();
 
-        from.getJsonObject("election").put("source", "raft");
-        assertThat(MessageCodec.decode(message).orElseThrow().from().raft().led())
-                .isTrue();
+        assertThat(sender.raft().tooOld()).isTrue();
+        assertThat(sender.election()).isEqualTo(message.from().election());
     }
 
     @Test

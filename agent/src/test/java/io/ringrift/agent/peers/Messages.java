@@ -72,7 +72,7 @@ public final class Messages {
                                 DiskUse.Room.SHORT,
                                 true,
                                 false,
-                                10)),
+                                false)),
                 new Message.Target(Optional.of("demo-1"), OptionalLong.of(255)),
                 body);
     }

@@ -92,9 +92,6 @@ class MajorityIT {
 
             client.upload("/raft/restore", client.bytes("/raft/backup")).expect(200);
             client.post("/raft/snapshot", "").expect(200);
-            client.post("/raft/downgrade", "{\"to\": \"0.3.0\"}").expect(200);
-            assertThat(client.post("/work-sweeps/late", SWEEP).expect(503).getString("code"))
-                    .isEqualTo("UPGRADE_PENDING");
         }
     }
 

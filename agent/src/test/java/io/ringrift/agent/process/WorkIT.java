@@ -3,9 +3,6 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.agent.state.forward.StateBatch;
-import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;
@@ -17,8 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -26,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -183,37 +177,6 @@ class WorkIT {
                     .isLessThan(30);
             client.delete("/work/" + type).expect(200);
         }
-    }
-
-    /** It asks again as soon as it is answered, and each time is written to the log. */
-    @Tag("long")
-    @Test
-    void anAgentOfTheFirstVersionThatWaitsUnderAnAnsweredKeyIsAnsweredWhenItsTimeIsOver() {
-        StateClient leader = new StateClient(cluster.agent(cluster.awaitLeader().getString("leader")));
-        String type = "first-version";
-        StateRequest claim = new StateRequest(
-                Optional.of(new StateRequest.Once.Key(type, true)),
-                OptionalLong.empty(),
-                new Command.ClaimWork("n-0", Set.of(type), 1));
-        leader.send(
-                        "POST",
-                        "/work/claim",
-                        "{\"node_id\": \"n-0\", \"work_types\": [\"" + type + "\"]}",
-                        "Idempotency-Key",
-                        type)
-                .expect(200);
-        leader.post("/work", "{\"work_id\": \"" + type + "\", \"work_type\": \"" + type + "\"}")
-                .expect(201);
-
-        long began = System.nanoTime();
-        StateClient.Answer answer = leader.upload(
-                "/cluster/state",
-                StateBatch.encode(new StateBatch.Asked(
-                        300, List.of(new StateBatch.Item(StateBatch.How.AWAITED, claim.encode())))));
-
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(250));
-        leader.delete("/work/" + type).expect(200);
     }
 
     /** On a busy machine the first wait may be over before there is any work. */

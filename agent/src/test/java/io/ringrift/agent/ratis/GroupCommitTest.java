@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.ratis.storage.LogLimits;
 import io.ringrift.agent.state.Applied;
-import io.ringrift.agent.state.compat.StateKinds;
 import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
-import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
-import io.ringrift.agent.state.model.QueueCommands;
-import io.ringrift.agent.state.model.StateRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,14 +26,13 @@ import org.junit.jupiter.api.Test;
 class GroupCommitTest {
     private final Queue<CompletableFuture<Applied>> proposed = new ArrayDeque<>();
     private final Queue<Runnable> delayed = new ArrayDeque<>();
-    private int newestEntry = EntryKinds.FIRST;
-    private StateKinds state = StateKinds.EMPTY;
+    private int newestEntry = EntryKinds.READ_BY_ALL;
     private byte[] latest = new byte[0];
     private final LeaderGate gate = new LeaderGate();
     private final GroupCommit commands = new GroupCommit(
             gate,
             () -> 1,
-            () -> new WritableKinds(state, List.of(OptionalInt.of(newestEntry)), EntryKinds.NEWEST, EntryKinds.FIRST),
+            () -> new WritableKinds(EntryKinds.USUAL, List.of(OptionalInt.of(newestEntry)), Integer.MAX_VALUE),
             entry -> {
                 latest = entry;
                 CompletableFuture<Applied> applied = new CompletableFuture<>();
@@ -153,47 +147,28 @@ class GroupCommitTest {
     @Test
     void whatSomeVoterWouldNotReadIsRefusedUntilAllDo() {
         lead();
-        byte[] later =
-                StateRequest.of(new Command.DeleteKey("k", OptionalLong.of(1))).encode();
+        int next = EntryKinds.READ_BY_ALL + 1;
+        byte[] later = {(byte) (0x80 | next)};
 
         assertThat(kind(commands.submit(List.of(later)))).isEqualTo(Kind.UPGRADE_PENDING);
         assertThat(proposed).isEmpty();
 
-        newestEntry = EntryKinds.NEWEST;
+        newestEntry = next;
         commands.submit(List.of(later));
         assertThat(proposed).hasSize(1);
     }
 
     @Test
-    void aCommandThatWaitsBehindADowngradeDoesNotUndoIt() {
+    void aRefusedRequestNeitherStopsTheOthersNorRaisesTheKindOfTheirEntry() {
         lead();
-        newestEntry = EntryKinds.NEWEST;
-        submit(1);
-        var waits = commands.submit(
-                List.of(StateRequest.of(new QueueCommands.Upgrade()).encode(), new byte[] {1}));
+        byte[] later = {(byte) (0x80 | EntryKinds.READ_BY_ALL + 1)};
 
-        state = new StateKinds(EntryKinds.CORDONS, EntryKinds.CORDONS, false, true, false);
-        apply(1);
-        delayed.remove().run();
+        var both = commands.submit(List.of(later, new byte[] {1}));
         apply(1);
 
-        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.FIRST);
-        assertThat(kind(waits)).isEqualTo(Kind.UPGRADE_PENDING);
-        assertThat(outcomes(waits).getLast()).isInstanceOf(Outcome.Answered.class);
-    }
-
-    @Test
-    void anEntryIsOfTheKindThatIsPreferredWhereEveryVoterReadsIt() {
-        lead();
-        state = new StateKinds(EntryKinds.FIRST, EntryKinds.NEWEST, true, false, false);
-        commands.submit(List.of(new byte[] {1}));
-        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.FIRST);
-
-        newestEntry = EntryKinds.NEWEST;
-        commands.submit(List.of(new byte[] {1}));
-        apply(1);
-        delayed.forEach(Runnable::run);
-        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.ROOM);
+        assertThat(kind(both)).isEqualTo(Kind.UPGRADE_PENDING);
+        assertThat(outcomes(both).getLast()).isInstanceOf(Outcome.Answered.class);
+        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.USUAL).isLessThanOrEqualTo(EntryKinds.READ_BY_ALL);
     }
 
     @Test

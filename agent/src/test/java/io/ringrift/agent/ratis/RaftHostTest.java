@@ -166,9 +166,6 @@ class RaftHostTest {
         }
 
         @Override
-        public void announcedKinds(Map<String, Integer> byNode) {}
-
-        @Override
         public WritableKinds kinds() {
             return WritableKinds.NONE;
         }

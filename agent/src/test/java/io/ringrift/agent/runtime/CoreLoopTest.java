@@ -150,7 +150,7 @@ class CoreLoopTest {
                 vertx,
                 System::nanoTime,
                 now -> new HybridCoordinator(
-                        new Boot(index + 1, 1_000 + index, Remembered.NOTHING, false, Optional.empty()),
+                        new Boot("0.11.0", index + 1, 1_000 + index, Remembered.NOTHING, false, Optional.empty()),
                         config,
                         STATUS,
                         new SwimOff(),

@@ -93,7 +93,7 @@ class PausedLoopTest {
                 "RAFT_VOTERS=n0");
         raft = RaftSetup.host(config, Optional.empty(), Slowdown.NONE, MessageFilter.NONE, PeerHooks.NONE);
         core = new HybridCoordinator(
-                new Boot(1, 1_000, Remembered.NOTHING, false, Optional.empty()),
+                new Boot("0.11.0", 1, 1_000, Remembered.NOTHING, false, Optional.empty()),
                 config,
                 new ConfigStatus(OptionalLong.empty(), Optional.empty()),
                 new SwimOff(),

@@ -165,8 +165,8 @@ final class RaftRounds {
         long now = simulation.nanos();
         long held = 0;
         for (SimPeer voter : voters) {
-            FormerLeases.Vote vote = voter.leases.vote(candidate.leases.ownMillis(), now);
-            candidate.leases.granted(term, vote.silence(), vote.leaseLeft(), now + vote.hold());
+            FormerLeases.Vote vote = voter.leases.vote(now);
+            candidate.leases.granted(term, vote.leaseLeft(), now + vote.hold());
             held = Math.max(held, vote.hold());
         }
         candidate.role = RaftRole.CANDIDATE;

@@ -219,7 +219,7 @@ final class SimRaft {
             case RaftOrder.Act(Optional<Long> epoch) -> epoch.ifPresentOrElse(host.gate::grant, host.gate::revoke);
             case RaftOrder.Reconfigure change -> reconfigure(host, change);
             case RaftOrder.Abstain(boolean wanted) -> host.abstains = wanted;
-            case RaftOrder.Room _, RaftOrder.AnnouncedKinds _ -> {}
+            case RaftOrder.Room _ -> {}
             case RaftOrder.Transfer(String nodeId) ->
                 simulation.nodes.stream()
                         .filter(node -> node.id.equals(nodeId) && host.leads())

@@ -198,8 +198,13 @@ public final class Simulation {
         hosts.put(node.id, node);
         hosts.put(node.host(), node);
         node.exchanges.clear();
-        Boot boot =
-                new Boot(node.instance, 1_000_000 + now / 1_000_000, node.stored, node.raftOnly, raft.remembered(node));
+        Boot boot = new Boot(
+                "0.11.0",
+                node.instance,
+                1_000_000 + now / 1_000_000,
+                node.stored,
+                node.raftOnly,
+                raft.remembered(node));
         node.core = new HybridCoordinator(boot, config(node), STATUS, swim.apply(node), random.split(), node.clock());
         note(node, "start");
         apply(node, node.core.tick(node.clock()));

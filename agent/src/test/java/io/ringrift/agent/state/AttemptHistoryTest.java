@@ -221,7 +221,7 @@ class AttemptHistoryTest {
     }
 
     @Test
-    void olderAgentsGetItemsWithoutTheirHistory() throws IOException {
+    void aStoredDowngradeKeepsAnswersWithoutTheirHistory() throws IOException {
         replica.add(work("a", "t"));
         queue.fail(start("n1"), json("1"), false);
 

@@ -3,8 +3,8 @@ package io.ringrift.agent.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.process.ReleasedVersion;
-import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.EntryKinds;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +40,7 @@ class FrozenKindsIT {
             List<byte[]> tells = now.apply(entry).results();
             assertThat(tells).as("seed %d", seed).hasSameSizeAs(told);
             for (int i = 0; i < told.size(); i++) {
-                if (!Answer.isUnreadable(told.get(i))) {
+                if (!new String(told.get(i), StandardCharsets.UTF_8).contains("cannot read this request")) {
                     assertThat(tells.get(i)).as("seed %d", seed).isEqualTo(told.get(i));
                 }
             }

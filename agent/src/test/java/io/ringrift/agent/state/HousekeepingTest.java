@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +16,8 @@ class HousekeepingTest {
 
     private Optional<Command> next(Set<String> gone, Set<String> living) {
         Housekeeping.Members members = new Housekeeping.Members(living, gone, Set.of(), Set.of(), Map.of());
-        Optional<Command> next = Housekeeping.next(replica.state, members, EntryKinds.NEWEST, replica.now).stream()
-                .findFirst();
+        Optional<Command> next =
+                Housekeeping.next(replica.state, members, replica.now).stream().findFirst();
         next.ifPresent(replica::ask);
         return next;
     }
@@ -37,7 +36,7 @@ class HousekeepingTest {
         replica.ask(new Command.AssignJob("j", "n2", Replica.json("{}")));
         assertThat(next(Set.of(), Set.of("n1", "n2"))).isEmpty();
 
-        assertThat(next(Set.of("n2"), Set.of("n1"))).contains(new Command.NodesDown(Set.of("n2")));
+        assertThat(next(Set.of("n2"), Set.of("n1"))).contains(new Command.NodesGone(Set.of("n2"), Set.of(), Set.of()));
         assertThat(replica.work("a").status()).isEqualTo(WorkItem.Status.PENDING);
         assertThat(orphaned()).isTrue();
         assertThat(next(Set.of("n2"), Set.of("n1"))).as("said once").isEmpty();
@@ -46,7 +45,7 @@ class HousekeepingTest {
         assertThat(next(Set.of(), Set.of("n1"))).isEmpty();
         assertThat(orphaned()).isTrue();
 
-        assertThat(next(Set.of(), Set.of("n1", "n2"))).contains(new Command.NodesDown(Set.of()));
+        assertThat(next(Set.of(), Set.of("n1", "n2"))).contains(new Command.NodesGone(Set.of(), Set.of(), Set.of()));
         assertThat(orphaned()).isFalse();
     }
 

@@ -6,7 +6,6 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
-import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -38,16 +37,13 @@ class InterruptionTest {
         replica.start("n2");
     }
 
-    private void propose(Housekeeping.Members members, int kind) {
-        Housekeeping.next(replica.state, members, kind, replica.now).forEach(command -> {
-            assertThat(Rules.neededBy(command)).isLessThanOrEqualTo(kind);
-            replica.ask(command);
-        });
+    private void propose(Housekeeping.Members members) {
+        Housekeeping.next(replica.state, members, replica.now).forEach(replica::ask);
     }
 
-    private void keepHouse(Housekeeping.Members members, int kind) {
-        propose(members, kind);
-        assertThat(Housekeeping.next(replica.state, members, kind, replica.now))
+    private void keepHouse(Housekeeping.Members members) {
+        propose(members);
+        assertThat(Housekeeping.next(replica.state, members, replica.now))
                 .as("it is said once")
                 .isEmpty();
     }
@@ -94,7 +90,7 @@ class InterruptionTest {
     @Test
     void aNodeThatLeavesGivesBackItsWorkAndLosesItsCordon() {
         replica.cordon("n2", "user", OptionalLong.empty());
-        keepHouse(LEFT, EntryKinds.NEWEST);
+        keepHouse(LEFT);
 
         assertThat(replica.state.isCordoned("n2")).isFalse();
         assertThat(replica.start("n3").lease().history().interruptions()).isEqualTo(1);
@@ -103,7 +99,7 @@ class InterruptionTest {
 
     @Test
     void aWorkerThatOutlivesItsLeavingAgentKeepsWorkThatNobodyElseHasClaimed() {
-        keepHouse(LEFT, EntryKinds.NEWEST);
+        keepHouse(LEFT);
         assertThat(Replica.code(replica.ask(new Command.StartWork("a", "n2")))).isEqualTo(Answer.Code.WRONG_STATE);
         assertThat(replica.work("a").status()).as("a refusal changes nothing").isEqualTo(Status.PENDING);
 
@@ -116,23 +112,14 @@ class InterruptionTest {
 
     @Test
     void aNodeThatWasCordonedAsIdleDoesNotGetItsWorkBack() {
-        keepHouse(LEFT, EntryKinds.NEWEST);
+        keepHouse(LEFT);
         replica.ask(new Command.CordonNode("n2", "user", Optional.empty(), OptionalLong.empty(), true));
         assertThat(Replica.code(complete(1))).isEqualTo(Answer.Code.STALE_ATTEMPT);
     }
 
     @Test
-    void withOlderVotersLeavingCostsAnAttemptAsBefore() {
-        keepHouse(LEFT, EntryKinds.LEASES);
-        assertThat(replica.work("a").status()).isEqualTo(Status.FAILED);
-    }
-
-    @Test
     void workSurvivesARestartOfTheAgentAsLongAsItsLeaseRuns() {
-        keepHouse(RESTARTING, EntryKinds.NEWEST);
-        assertThat(replica.state.kinds().applied())
-                .as("older versions can still open the log")
-                .isEqualTo(EntryKinds.LEASES);
+        keepHouse(RESTARTING);
         replica.pass(59);
         assertThat(replica.work("a").status()).isEqualTo(Status.RUNNING);
         replica.pass(1);
@@ -144,12 +131,12 @@ class InterruptionTest {
         replica.add("plain", 50);
         replica.claim("n2", 1);
         // The node is down until that work has returned, and a second command then takes it off the list.
-        propose(RESTARTING, EntryKinds.NEWEST);
-        keepHouse(RESTARTING, EntryKinds.NEWEST);
+        propose(RESTARTING);
+        keepHouse(RESTARTING);
         assertThat(replica.work("plain").status()).isEqualTo(Status.PENDING);
         assertThat(replica.work("a").status()).isEqualTo(Status.RUNNING);
 
-        keepHouse(HOST_GONE, EntryKinds.NEWEST);
+        keepHouse(HOST_GONE);
         assertThat(Replica.text(replica.work("a").outcome())).contains("the node n2 is gone");
     }
 
@@ -160,18 +147,18 @@ class InterruptionTest {
         Housekeeping.Members replaced =
                 new Housekeeping.Members(N2, Set.of(), Set.of(), Set.of(), Map.of("n2", replica.now));
         replica.pass(5);
-        keepHouse(replaced, EntryKinds.NEWEST);
+        keepHouse(replaced);
         assertThat(replica.work("a").status()).isEqualTo(Status.FAILED);
 
         replica.start("n2");
         replica.cordon("n2", "present", OptionalLong.empty());
-        keepHouse(replaced, EntryKinds.NEWEST);
+        keepHouse(replaced);
         assertThat(replica.work("b").status()).isEqualTo(Status.RUNNING);
         assertThat(replica.state.isCordoned("n2")).isTrue();
     }
 
     @Test
-    void olderAgentsAreToldWhatTheyCanRead() throws IOException {
+    void aStoredDowngradeKeepsWhatItsFormatCanHold() throws IOException {
         byte[] answer = interrupt(1).encode();
         for (int kind : List.of(EntryKinds.FIRST, EntryKinds.LEASES, EntryKinds.CORDONS)) {
             byte[] told = Answer.readableBy(kind, answer);

@@ -1,18 +1,13 @@
 package io.ringrift.agent.state;
 
-import static io.ringrift.agent.state.Replica.NOTHING;
 import static io.ringrift.agent.state.Replica.code;
 import static io.ringrift.agent.state.Replica.json;
 import static io.ringrift.agent.state.Replica.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.forward.Outcome;
-import io.ringrift.agent.state.forward.StateBatch;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
-import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -324,27 +319,5 @@ class LeaseTest {
         assertThat(replica.snapshot()[0]).isEqualTo((byte) 1);
         assertThat(replica.ask(new Command.RestoreAny(1, 0, true, backup))).isEqualTo(new Answer.Done());
         assertThat(replica.work("b").lease().heartbeatMillis()).isEqualTo(10_000);
-    }
-
-    @Test
-    void agentsOfTheFirstVersionReadTheAnswers() throws IOException {
-        add("a", 10, 0, 0);
-        Answer claimed = replica.ask(new Command.ClaimWork("n1", Set.of(), 1));
-        Outcome answered = new Outcome.Answered(claimed.encode());
-        byte[] older = StateBatch.encodeOutcomes(List.of(answered), EntryKinds.FIRST);
-        byte[] told = ((Outcome.Answered) StateBatch.decodeOutcomes(older).getFirst()).answer();
-        assertThat(Answer.version(told)).isEqualTo(Formats.PLAIN);
-        assertThat(((Answer.Claimed) Answer.decode(told)).items().getFirst().id())
-                .isEqualTo("a");
-        assertThat(StateBatch.encodeOutcomes(List.of(answered), EntryKinds.NEWEST))
-                .isNotEqualTo(older);
-    }
-
-    @Test
-    void aGuardedStepHasOneThatOlderVotersRead() {
-        StateRequest guarded = StateRequest.of(new Command.CompleteWork("a", "n1", OptionalInt.of(2), NOTHING));
-        assertThat(StateRequest.kind(guarded.encode())).isEqualTo(EntryKinds.LEASES);
-        assertThat(StateRequest.kind(guarded.older().orElseThrow().encode())).isEqualTo(EntryKinds.FIRST);
-        assertThat(StateRequest.of(new Command.CancelWork("a")).older()).isEmpty();
     }
 }

@@ -31,7 +31,7 @@ class RaisedTokensTest {
     void raisingChangesNeitherWhetherTheStateIsUsedNorWhoCanReadIt() throws IOException {
         state.apply(ReplicatedState.raiseTokens(2, NOW + 123));
         assertThat(state.isUnused()).isTrue();
-        assertThat(state.kinds().applied()).isEqualTo(EntryKinds.FIRST);
+        assertThat(state.appliedKind()).isEqualTo(EntryKinds.FIRST);
 
         apply(new Command.ReleaseLock("lock", "a", acquire("lock")));
         state.apply(ReplicatedState.raiseTokens(4, NOW + 5_000));

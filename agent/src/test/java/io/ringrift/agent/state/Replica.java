@@ -8,6 +8,7 @@ import io.ringrift.agent.state.backup.SlowSteps;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
@@ -106,12 +107,14 @@ public final class Replica {
         return ask(new StateRequest(Optional.of(new StateRequest.Once.Key(key, false)), OptionalLong.empty(), command));
     }
 
+    /** Entries have the lowest kind that serves, as in stored logs, so that the rules of each kind stay tested. */
+    private boolean isNearlyFull() {
+        return state.bytes() > Math.min(state.limitBytes(), Budget.MAX_BYTES) / 4 * 3;
+    }
+
     public Answer ask(StateRequest request) {
         Applied applied = state.apply(ReplicatedState.batch(
-                state.kinds().nearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST,
-                epoch,
-                now,
-                List.of(request.encode())));
+                isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST, epoch, now, List.of(request.encode())));
         assertThat(applied.accepted()).isTrue();
         try {
             return Answer.decode(applied.results().getFirst());

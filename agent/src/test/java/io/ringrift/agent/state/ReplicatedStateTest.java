@@ -15,6 +15,7 @@ import io.ringrift.agent.state.model.KeyValue;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,8 @@ class ReplicatedStateTest {
 
         Applied applied = replica.state.apply(entry);
 
-        assertThat(Answer.isUnreadable(applied.results().getFirst())).isTrue();
+        assertThat(new String(applied.results().getFirst(), StandardCharsets.UTF_8))
+                .contains("cannot read this request");
         assertThat(replica.snapshot()).isEqualTo(snapshot);
     }
 

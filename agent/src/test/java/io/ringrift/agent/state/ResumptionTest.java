@@ -45,7 +45,7 @@ class ResumptionTest {
     private void lead(int hours) {
         for (int hour = 0; hour < hours; hour++) {
             replica.pass(3_600);
-            RuleUpdates.next(replica.state, Retention.DEFAULT, EntryKinds.NEWEST, Duration.ofHours(1))
+            RuleUpdates.next(replica.state, Retention.DEFAULT, Duration.ofHours(1))
                     .ifPresent(queue::ask);
             replica.pass(0);
         }
@@ -155,8 +155,8 @@ class ResumptionTest {
         lead(23);
 
         ReplicatedState restarted = Replica.restored(replica.snapshot());
-        assertThat(restarted.kinds().applied()).isEqualTo(EntryKinds.SWEEPS);
-        assertThat(RuleUpdates.next(restarted, Retention.DEFAULT, EntryKinds.NEWEST, Duration.ofHours(1)))
+        assertThat(restarted.appliedKind()).isEqualTo(EntryKinds.SWEEPS);
+        assertThat(RuleUpdates.next(restarted, Retention.DEFAULT, Duration.ofHours(1)))
                 .isEmpty();
         assertThat(queue.has("done0")).isTrue();
         lead(2);

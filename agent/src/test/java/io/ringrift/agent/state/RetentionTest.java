@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Disposition;
@@ -119,17 +118,14 @@ class RetentionTest {
     @Test
     void theLeaderLengthensTheRetentionAtOnceAndShortensItOnlyAfterAWhile() {
         Retention month = new Retention(720 * HOUR, 720 * HOUR);
-        assertThat(RuleUpdates.next(replica.state, month, EntryKinds.CORDONS, Duration.ZERO))
-                .isEmpty();
-        replica.ask(RuleUpdates.next(replica.state, month, EntryKinds.SWEEPS, Duration.ZERO)
-                .orElseThrow());
+        replica.ask(RuleUpdates.next(replica.state, month, Duration.ZERO).orElseThrow());
         queue.run("a-", 1, 1);
         replica.pass(48 * 3_600);
         assertThat(queue.has("a-0")).isTrue();
 
-        assertThat(RuleUpdates.next(replica.state, Retention.DEFAULT, EntryKinds.SWEEPS, Duration.ZERO))
+        assertThat(RuleUpdates.next(replica.state, Retention.DEFAULT, Duration.ZERO))
                 .isEmpty();
-        replica.ask(RuleUpdates.next(replica.state, Retention.DEFAULT, EntryKinds.SWEEPS, Duration.ofMinutes(1))
+        replica.ask(RuleUpdates.next(replica.state, Retention.DEFAULT, Duration.ofMinutes(1))
                 .orElseThrow());
         replica.pass(1);
         assertThat(queue.has("a-0")).isFalse();
@@ -141,7 +137,8 @@ class RetentionTest {
         old.add("a", "t");
         old.ask(new Command.CompleteWork(old.start("w").id(), "w", json("7")));
         byte[] before = Replica.snapshot(old.state);
-        assertThat(old.state.kinds().wantsUpgrade()).isTrue();
+        assertThat(RuleUpdates.next(old.state, Retention.DEFAULT, Duration.ZERO))
+                .contains(new QueueCommands.Upgrade());
 
         old.ask(new QueueCommands.Upgrade());
         assertThat(old.snapshot()[0]).isEqualTo((byte) Formats.SWEEPS);
@@ -157,9 +154,7 @@ class RetentionTest {
                         .orElseThrow()
                         .outcome()))
                 .isEqualTo("7");
-        assertThat(old.state.kinds().allowed()).isEqualTo(EntryKinds.CORDONS);
-        old.pass(3_600);
-        assertThat(old.state.kinds().allowed()).isEqualTo(EntryKinds.NEWEST);
+        assertThat(old.state.needsUpgrade()).isTrue();
     }
 
     private Answer addLarge(String id, int priority) {

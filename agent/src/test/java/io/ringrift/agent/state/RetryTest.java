@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.io.IOException;
@@ -113,13 +112,13 @@ class RetryTest {
     }
 
     @Test
-    void withOlderVotersDependantsAreAddedAsBeforeUnderTheSameKey() {
-        Command.Terms terms = new Command.Terms(0, 0, 0, List.of("a"), true);
-        StateRequest request = StateRequest.of(new Command.AddWork(
-                List.of(new Command.NewWork(Optional.empty(), "t", Replica.NOTHING, 50, 1, 1_000, terms))));
-        StateRequest older = request.older().orElseThrow();
+    void aKeyStandsForTheSameDependantsWhetherTheyKeepTheirInputsOrNot() {
+        assertThat(dependant(true).content()).isEqualTo(dependant(false).content());
+    }
 
-        assertThat(StateRequest.kind(older.encode())).isEqualTo(EntryKinds.LEASES);
-        assertThat(older.content()).isEqualTo(request.content());
+    private static StateRequest dependant(boolean keepsInputs) {
+        Command.Terms terms = new Command.Terms(0, 0, 0, List.of("a"), keepsInputs);
+        return StateRequest.of(new Command.AddWork(
+                List.of(new Command.NewWork(Optional.empty(), "t", Replica.NOTHING, 50, 1, 1_000, terms))));
     }
 }

@@ -191,7 +191,7 @@ class SweepRecordTest {
 
         queue.ask(new Command.DowngradeTo(EntryKinds.SWEEPS));
         assertThat(replica.snapshot()[0]).isEqualTo((byte) Formats.SWEEPS);
-        assertThat(replica.state.kinds().allowed()).isEqualTo(EntryKinds.SWEEPS);
+        assertThat(replica.state.appliedKind()).isEqualTo(EntryKinds.SWEEPS);
         assertThat(queue.get("s-2").timeline().holdMillis()).isPositive();
     }
 

@@ -123,7 +123,7 @@ final class StateDocuments {
         JsonObject details = new JsonObject();
         refusal.details()
                 .forEach((name, value) -> details.put(name, NUMBERS.contains(name) ? Long.valueOf(value) : value));
-        // Workers of every version repeat a report that gets this code.
+        // Workers repeat a report that gets this code.
         boolean backPressure = "uncollected".equals(refusal.details().get("reason"));
         return new ApiException(
                 backPressure ? ErrorCode.OVERLOADED : ErrorCode.of(refusal.code()), refusal.message(), details);
@@ -154,7 +154,7 @@ final class StateDocuments {
 
     static void counts(JsonBytes to, List<Long> counts) {
         for (WorkItem.Status status : WorkItem.Status.values()) {
-            // Leaders of the first version do not know the last one.
+            // The encoded counts leave out a last one of 0.
             to.number(lower(status), status.ordinal() < counts.size() ? counts.get(status.ordinal()) : 0);
         }
         to.number("total", counts.stream().mapToLong(Long::longValue).sum());

@@ -85,7 +85,7 @@ final class WorkReads {
         return answer.timeout(REASONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .map(StateDocuments::answer)
                 .map(read)
-                // An older leader does not know the request.
+                // The items are worth showing without their reasons.
                 .otherwise(Map.of());
     }
 

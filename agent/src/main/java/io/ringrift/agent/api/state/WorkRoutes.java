@@ -194,7 +194,7 @@ final class WorkRoutes {
         return optional("attempt", ATTEMPT);
     }
 
-    /** The note goes first: among older voters it is refused, and a waiting claim would fail others in its batch. */
+    /** The note goes first, because the claim may wait. */
     private Future<Reply> claimWork(Request request) {
         Command claim = WorkCommands.claim(request);
         return WorkCommands.rest(request)
@@ -234,7 +234,7 @@ final class WorkRoutes {
                 .map(refusal -> StateDocuments.reply(refusal.orElseGet(Answer.Done::new)));
     }
 
-    /** Work that was not started goes back by the older command, which older voters know too. */
+    /** Work that was not started goes back without an interruption. */
     private Future<Reply> releaseWork(Request request) {
         if (StateCommands.progress(request).isPresent()) {
             return routes.ask(request, StateCommands.interruptWork(request));

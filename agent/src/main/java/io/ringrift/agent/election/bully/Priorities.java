@@ -4,8 +4,7 @@ import java.util.List;
 
 /**
  * Makes Bully prefer Raft's voters, so that its leader can stay when Raft takes over. The preference is part of the
- * priority that a member announces. Two members that ranked each other differently would both wait for ever, and older
- * agents know only that number.
+ * priority that a member announces. Two members that ranked each other differently would both wait for ever.
  *
  * @param configured this node's {@code RINGRIFT_BULLY_PRIORITY}
  */

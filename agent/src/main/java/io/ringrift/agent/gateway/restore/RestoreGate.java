@@ -55,14 +55,16 @@ public final class RestoreGate {
         return awaitsBackup() ? Optional.of(refusal(AWAITS_BACKUP)) : loss.refusal();
     }
 
-    /** Agents and clients of every version know this kind, and try again. */
+    /** Agents and clients try again after this kind of failure. */
     static StateLogException refusal(String why) {
         return new StateLogException(StateLogException.Kind.OVERLOADED, why);
     }
 
     private static boolean passes(Command command) {
         return switch (command) {
-            case Command.RestorePiece _, Command.LimitState _, QueueCommands.Upgrade _ -> true;
+            case Command.RestorePiece _, Command.LimitState _ -> true;
+            // An agent of 0.10.0 sends this before the pieces.
+            case QueueCommands.Upgrade _ -> true;
             // The operator must be able to replace pods meanwhile. A cordon leaves the state unused.
             case Command.GetNode _, Command.ListNodes _, Command.CordonNode _, Command.UncordonNode _ -> true;
             default -> false;

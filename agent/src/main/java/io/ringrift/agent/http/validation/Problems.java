@@ -12,8 +12,6 @@ import java.util.stream.Collectors;
 /** Turns what is wrong with a request into its answer. */
 public final class Problems {
     private static final int MAX_SHOWN = 5;
-
-    /** This text is promised: released clients detect an older agent by it. */
     private static final String UNKNOWN = "is not known; known are ";
 
     private Problems() {}

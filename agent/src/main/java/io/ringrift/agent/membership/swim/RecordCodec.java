@@ -15,7 +15,7 @@ final class RecordCodec {
     /** Marks the optional field that names the member's pool. */
     private static final int POOL = 0x50;
 
-    /** A bit in the version's byte. Older agents pass that byte on unchanged, whereas they would drop a new field. */
+    /** A bit in the version's byte. */
     private static final int PEER = 0x80;
 
     private RecordCodec() {}

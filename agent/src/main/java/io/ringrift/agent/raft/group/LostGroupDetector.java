@@ -102,7 +102,7 @@ public final class LostGroupDetector {
                     status.room(),
                     false,
                     false,
-                    status.reads());
+                    status.tooOld());
         }));
     }
 

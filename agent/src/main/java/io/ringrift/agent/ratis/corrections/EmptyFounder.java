@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 final class EmptyFounder {
     private EmptyFounder() {}
 
-    /** Candidates of every release count a vote that does not name its last entry. */
+    /** Candidates count a vote that does not name its last entry. */
     static RequestVoteReplyProto correct(RaftServer.Division voter, RequestVoteReplyProto reply) throws IOException {
         if (reply.getLastEntry().getTerm() > 0) {
             return reply;

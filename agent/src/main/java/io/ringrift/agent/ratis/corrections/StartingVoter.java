@@ -24,7 +24,7 @@ import org.apache.ratis.server.RaftServer;
  * </ul>
  */
 final class StartingVoter {
-    /** Every release sends Ratis' exception as the text of its refusal. */
+    /** A peer sends Ratis' exception as the text of its refusal. */
     private static final String REFUSAL = "is not in [RUNNING]: current state is STARTING";
 
     private StartingVoter() {}

@@ -64,7 +64,7 @@ public final class SwimTcp {
                         : Future.failedFuture(sync.nodeId() + " answered with status " + answer.status()));
     }
 
-    /** An open connection to a member, by a request that agents of every version answer. */
+    /** An open connection to a member, by a request that every agent answers. */
     Future<HttpConnection> connect(Endpoint http) {
         return run(() -> transport.connection(address(http), Ask.get(INSTANCE), SYNC_TIMEOUT));
     }

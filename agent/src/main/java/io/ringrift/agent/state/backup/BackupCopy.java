@@ -37,7 +37,6 @@ final class BackupCopy {
     private long rowsLeft;
     private long heapBytes;
     private long keptSince;
-    private boolean hasWork;
 
     /**
      * Copies the head at once.
@@ -90,7 +89,6 @@ final class BackupCopy {
 
     private void dropRows() throws IOException {
         check.work(kept.work.items());
-        hasWork |= kept.work.size() > 0;
         kept = new Tables();
         tables = kept.rows(version);
         keptSince = heapBytes;
@@ -109,10 +107,6 @@ final class BackupCopy {
     /** The heap that the rows so far take in a state; never less than the state's own estimate. */
     long heapBytes() {
         return heapBytes;
-    }
-
-    boolean hasWork() {
-        return hasWork;
     }
 
     long highestCounter() {

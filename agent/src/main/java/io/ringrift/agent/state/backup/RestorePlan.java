@@ -30,7 +30,6 @@ public final class RestorePlan {
     private final Queue<byte[]> upload;
     private final long counter;
     private final int version;
-    private final boolean hasWork;
     private final RestoreNeeds needs;
     private Optional<Backup> copy = Optional.empty();
     private byte[] unsent = new byte[0];
@@ -40,7 +39,6 @@ public final class RestorePlan {
         this.upload = upload;
         this.counter = counter;
         this.version = survey.version();
-        this.hasWork = survey.hasWork();
         this.needs = needs;
     }
 
@@ -102,10 +100,6 @@ public final class RestorePlan {
             bytes += part.length;
         }
         return bytes;
-    }
-
-    public boolean hasWork() {
-        return hasWork;
     }
 
     public RestoreNeeds needs() {

@@ -12,7 +12,7 @@ public final class RestoreRequests {
 
     private RestoreRequests() {}
 
-    /** Tells the voters that an agent is reading a backup. It is a tick, which every version applies without harm. */
+    /** Tells the voters that an agent is reading a backup. It is a tick, which changes nothing. */
     public static StateRequest announcement(long id) {
         return withKey(KEY_PREFIX + id, new Command.Tick());
     }

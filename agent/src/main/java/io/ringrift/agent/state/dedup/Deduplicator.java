@@ -43,11 +43,6 @@ public final class Deduplicator {
         return clients.knows(key);
     }
 
-    /** Whether it may soon have to refuse requests, or to forget some early. */
-    public boolean isNearlyFull() {
-        return clients.isNearlyFull();
-    }
-
     /** The lowest version of a snapshot that can hold all of it. */
     public int version() {
         return Math.max(clients.version(), agents.version());

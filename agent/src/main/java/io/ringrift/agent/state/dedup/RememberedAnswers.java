@@ -53,11 +53,6 @@ final class RememberedAnswers {
         return bytes > MAX_BYTES;
     }
 
-    /** Whether it may soon be. */
-    boolean isNearlyFull() {
-        return bytes > MAX_BYTES / 4 * 3;
-    }
-
     /** Forgets the oldest ones until they take no more than that. */
     void makeRoom(long most) {
         while (bytes > most) {

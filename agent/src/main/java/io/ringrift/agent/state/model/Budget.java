@@ -67,11 +67,6 @@ public final class Budget {
         return unfinished() > limit + limit / 8;
     }
 
-    /** Whether entries of earlier kinds may soon refuse what there is room for. */
-    public boolean isNearlyFull() {
-        return used > Math.min(limit, MAX_BYTES) / 4 * 3;
-    }
-
     /** Counts that something of one size was replaced by something of another; neither is finished. */
     public void adjust(long before, long after) {
         used += after - before;

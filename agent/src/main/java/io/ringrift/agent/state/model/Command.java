@@ -13,7 +13,7 @@ public sealed interface Command {
     /** Changes nothing, so that it may be answered from what was applied here, where that is good enough. */
     sealed interface Read extends Command {}
 
-    /** A read that no release puts into the log, so older voters need not know it. */
+    /** A read that no release puts into the log. */
     sealed interface Overview extends Read
             permits WatchKeys, GetNode, ListNodes, CountTypes, QueueQuery, SweepCommands.Get, SweepCommands.Search {}
 

@@ -52,7 +52,6 @@ final class Encodings {
         return isTagged(encoded) ? Formats.TAGGED : AnswerCodec.version(encoded);
     }
 
-    /** A reader of tagged fields skips those that it does not know, so only older ones need another answer. */
     static byte[] readableBy(int entryKind, byte[] encoded) throws IOException {
         int version = Formats.readBy(entryKind);
         if (version(encoded) <= version) {

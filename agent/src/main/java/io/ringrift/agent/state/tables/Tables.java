@@ -105,10 +105,6 @@ public final class Tables {
         budget.follow(work.rules(), kind);
     }
 
-    public boolean isNearlyFull() {
-        return budget.isNearlyFull();
-    }
-
     /** Forgets what was finished first, until the rest has its room. */
     public void makeRoom(long now) {
         // A result is always taken, so kept ones could otherwise grow until the voters run out of memory.

@@ -127,7 +127,7 @@ public final class WorkQueue {
         boolean fits = table.space.fits(item, by.error().length - item.outcome().length);
         WorkItem whole = released(item, by, by.error(), now);
         WorkItem after = fits || whole.status().isFinished() ? whole : released(item, by, TOO_LARGE, now);
-        // The leader reports a replaced host with this command, which voters of every version know.
+        // The leader reports a replaced host with this command.
         boolean isLost = Arrays.equals(by.error(), WorkErrors.quoted(lost(by.node())));
         Outcome outcome = isLost ? Outcome.NODE_LOST : Outcome.FAILED;
         return new Answer.Work(attempts.end(item, after, outcome, ErrorText.of(by.error()), now));

@@ -40,7 +40,7 @@ class OwnRecordTest {
     private final SwimLoop loop = new SwimLoop(
             context,
             config("http"),
-            new Boot(1, 1_000, Remembered.NOTHING, false, Optional.empty()),
+            new Boot("0.11.0", 1, 1_000, Remembered.NOTHING, false, Optional.empty()),
             Optional.empty(),
             new SwimTcp(new PeerTransport(vertx, Optional.empty(), Optional::empty), context),
             Slowdown.NONE,

@@ -165,12 +165,6 @@ class AdaptiveElectionTimeoutTest {
                 .isFalse();
     }
 
-    @Test
-    void thePatientProfileHasTheLeaseThatOlderVotersWaitFor() {
-        assertThat(RaftTimes.of(RaftProfile.PATIENT).lease())
-                .isEqualTo(RaftTimes.of(RaftProfile.THROTTLED).lease());
-    }
-
     private static long millis(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }

@@ -26,35 +26,34 @@ class FormerLeasesTest {
         long lease = voter.ownMillis();
         voter.support(lease, 0, 0);
 
-        Vote vote = voter.vote(lease, millis(10));
-        candidate.granted(7, vote.silence(), vote.leaseLeft(), millis(10));
+        Vote vote = voter.vote(millis(10));
+        candidate.granted(7, vote.leaseLeft(), millis(10));
 
         assertThat(vote.hold()).isZero();
-        assertThat(voter.vote(UNKNOWN, millis(10))).as("for an older candidate").isEqualTo(vote);
         assertThat(candidate.expiry(7, millis(20))).isEqualTo(millis(lease) * 11 / 10);
         assertThat(lease).isLessThanOrEqualTo(RaftTimes.LONGEST_LEASE.toMillis());
     }
 
     @Test
     void anExpiredLeaseIsNotTakenForAnUnknownOne() {
-        assertThat(leases.vote(60, 0).leaseLeft()).isOne();
+        assertThat(leases.vote(0).leaseLeft()).isOne();
     }
 
     @Test
     void theLatestLeaseOfAnyElectorCounts() {
         leases.contact(0);
-        leases.granted(7, 0, millis(5), millis(10));
+        leases.granted(7, millis(5), millis(10));
         assertThat(leases.expiry(7, millis(30))).as("its own").isEqualTo(millis(66));
-        leases.granted(7, 0, millis(60), millis(20));
+        leases.granted(7, millis(60), millis(20));
         assertThat(leases.expiry(7, millis(30))).isEqualTo(millis(80));
     }
 
     @Test
     void neitherItsOwnLeadNorADeposedLeaderNorALateVoteDelaysASuccessor() {
-        leases.granted(7, 0, 50, 300);
+        leases.granted(7, 50, 300);
         leases.contact(410);
         leases.support(400, 100, 420);
-        leases.granted(7, 0, UNKNOWN, 430);
+        leases.granted(7, UNKNOWN, 430);
         assertThat(leases.expiry(7, 400)).isEqualTo(350);
     }
 
@@ -62,27 +61,20 @@ class FormerLeasesTest {
     void anExtensionIsLimitedAndHoldsVotesBack() {
         assertThat(leases.support(60, 60_000, 0)).isEqualTo(LeaseExtension.MOST_MILLIS);
         assertThat(leases.support(60, -1, 0)).isZero();
-        assertThat(leases.vote(60, 0)).isEqualTo(new Vote(millis(275), 0, millis(66)));
-        assertThat(leases.vote(60, millis(300))).isEqualTo(new Vote(0, millis(25), millis(41)));
-    }
-
-    @Test
-    void anOlderCandidateGetsNoVoteDuringALongerLease() {
-        leases.support(400, 0, 0);
-        assertThat(leases.vote(UNKNOWN, 0).hold()).isEqualTo(millis(440));
-        assertThat(leases.vote(60, 0).hold()).isZero();
+        assertThat(leases.vote(0)).isEqualTo(new Vote(millis(275), millis(66)));
+        assertThat(leases.vote(millis(300))).isEqualTo(new Vote(0, millis(41)));
     }
 
     @Test
     void votesOfAnotherTermSayNothing() {
-        leases.granted(7, 0, 900, 300);
+        leases.granted(7, 900, 300);
         assertThat(leases.expiry(8, 400)).isEqualTo(400 + millis(66));
-        leases.granted(8, 0, 10, 350);
-        leases.granted(7, 0, 900, 360);
+        leases.granted(8, 10, 350);
+        leases.granted(7, 900, 360);
         assertThat(leases.expiry(8, 400)).isEqualTo(360);
     }
 
-    /** The follower that supported the lease may restart, and then runs itself or votes. It and the leader may be of an older version. */
+    /** The follower that supported the lease may restart, and then runs itself or votes. */
     @Test
     void noSuccessorActsDuringALeaseOfAnyProfile() {
         Random random = new Random(1);
@@ -97,11 +89,11 @@ class FormerLeasesTest {
 
             long cast = received + random.nextLong(millis(400));
             FormerLeases candidate = peer(anyProfile(random), LONG_AGO);
-            Vote vote = follower.vote(candidate.ownMillis(), cast);
+            Vote vote = follower.vote(cast);
             long arrived = cast + vote.hold() + random.nextLong(millis(5));
-            candidate.granted(2, vote.silence(), random.nextBoolean() ? vote.leaseLeft() : UNKNOWN, arrived);
+            candidate.granted(2, random.nextBoolean() ? vote.leaseLeft() : UNKNOWN, arrived);
             long asOnlyVoter = follower.expiry(2, cast);
-            follower.granted(2, 0, 1, cast);
+            follower.granted(2, 1, cast);
 
             for (long acts : new long[] {candidate.expiry(2, arrived), follower.expiry(2, cast), asOnlyVoter}) {
                 assertThat(acts).as("round %d", round).isGreaterThan(millis(extension + lease));

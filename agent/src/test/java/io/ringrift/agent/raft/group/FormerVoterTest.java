@@ -92,6 +92,6 @@ class FormerVoterTest {
                 none.room(),
                 true,
                 led,
-                none.reads());
+                none.tooOld());
     }
 }

@@ -76,26 +76,6 @@ class RecoveryTest {
     }
 
     @Test
-    void anAgentThatDoesNotSayWhatItHoldsDelaysNobodyWhoHoldsALog() {
-        stopped(B, OLD);
-        heard.put("c", new VoterStatus(Optional.of(C), 1, List.of(A, B, C), false, false, Disk.UNKNOWN));
-        assertThat(plan(next(disk(A, NEW))).way()).isEqualTo(PeerPlan.Way.RECOVER);
-        stopped(B, LogEnd.NONE);
-        assertThat(why(next(disk(A, LogEnd.NONE)))).contains("an agent of an earlier version", "(c)");
-    }
-
-    /** It founds a group without state as soon as it hears of all voters; alone it can have written nothing there. */
-    @Test
-    void aGroupOfEarlierAgentsCountsWhereTheyAreAMajority() {
-        stopped(B, OLD);
-        heard.put("c", new VoterStatus(Optional.of(C), 2, List.of(A, B, C), true, false, Disk.UNKNOWN));
-        assertThat(plan(next(disk(A, NEW))).way()).isEqualTo(PeerPlan.Way.RECOVER);
-        heard.put("b", new VoterStatus(Optional.of(B), 2, List.of(A, B, C), true, false, Disk.UNKNOWN));
-        assertThat(plan(next(disk(A, NEW))))
-                .isEqualTo(new PeerPlan(A, 2, List.of(A, B, C), PeerPlan.Way.FOUND, RaftProfile.DEFAULT));
-    }
-
-    @Test
     void aHigherGenerationIsWaitedFor() {
         heard.put("b", status(new PeerDisk(B, 3, List.of(B)), true));
         assertThat(why(next(disk(A, NEW)))).contains("recovery generation 2 exists");

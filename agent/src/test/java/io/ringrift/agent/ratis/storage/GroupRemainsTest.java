@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
-import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
@@ -96,7 +95,7 @@ class GroupRemainsTest {
         RaftHost host = new RaftHost(directory, (plan, addresses, changed, failed) -> {
             throw new IOException("this is all that is tried");
         });
-        Logger log = Logger.getLogger(LoggerNames.RAFT_HOST);
+        Logger log = Logger.getLogger(PeerDiskStore.class.getName());
         Queue<String> said = new ConcurrentLinkedQueue<>();
         Handler ear = new Handler() {
             @Override

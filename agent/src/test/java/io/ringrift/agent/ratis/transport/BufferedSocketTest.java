@@ -104,6 +104,7 @@ class BufferedSocketTest {
                 lengths.stream().map(length -> ask(link, length)).toList();
 
         assertThat(late.read(Hello.MAX_BODY).kind()).isEqualTo(Frame.Kind.HELLO);
+        late.write(Hello.answer());
         late.write(new Frame(Frame.Kind.ANSWER, late.read(Frame.MAX_BODY).call(), 0, body(1)));
         assertThat(first.get(20, TimeUnit.SECONDS).getValue().size()).isEqualTo(1);
         for (int length : lengths) {

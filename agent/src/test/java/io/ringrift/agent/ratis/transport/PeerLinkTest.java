@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.state.model.EntryKinds;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,6 +32,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Links and ports on real sockets, without Raft behind them. */
 @Tag("slow")
@@ -230,19 +233,20 @@ class PeerLinkTest {
         assertThat(ask(link, 1)).isEqualTo(2);
     }
 
-    @Test
-    void anotherVersionIsToldSo() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"2, 0", "4, 4"})
+    void anotherVersionIsToldSo(long begins, long highest) throws Exception {
         listen(ANSWERS, this::twice);
         Address at = addresses.get(ANSWERS);
         try (Socket newer = new Socket(at.host(), at.port())) {
             newer.setSoTimeout(5_000);
             new Frame(
                             Frame.Kind.HELLO,
-                            Hello.NEWEST + 1,
-                            0,
+                            begins,
+                            highest,
                             new Hello(ASKS, ANSWERS).frame().body())
                     .writeTo(newer.getOutputStream());
-            assertThat(new String(newer.getInputStream().readAllBytes())).contains("upgrade the older agent");
+            assertThat(new String(newer.getInputStream().readAllBytes())).contains("upgrade one release at a time");
         }
     }
 
@@ -254,35 +258,25 @@ class PeerLinkTest {
         assertThat(link.newestEntry()).hasValue(EntryKinds.HIGHEST_READ);
     }
 
-    /** It knows nothing of greetings that are answered, and hears none. */
-    @Test
-    void aPeerOfTheFirstVersionIsUnderstoodAndReadsTheFirstEntries() throws Exception {
-        ServerSocket first = closing(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
-        addresses.put(ANSWERS, new Address("127.0.0.1", first.getLocalPort()));
+    @ParameterizedTest
+    @CsvSource({"false, without a hello frame", "true, reads log entries up to kind 10"})
+    void noAnswerCountsOfAPeerThatIsTooOld(boolean greets, String why) throws Exception {
+        ServerSocket old = closing(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+        addresses.put(ANSWERS, new Address("127.0.0.1", old.getLocalPort()));
         CompletableFuture<TermIndexProto> answer = asked(link, 21);
-        try (Socket caller = first.accept()) {
+        try (Socket caller = old.accept()) {
             DataInputStream in = new DataInputStream(caller.getInputStream());
-            assertThat(Frame.read(in.read(), in, Hello.MAX_BODY).call()).isEqualTo(2);
+            Frame.read(in.read(), in, Hello.MAX_BODY);
             Frame question = Frame.read(in.read(), in, Frame.MAX_BODY);
-            Frame.write(caller.getOutputStream(), Frame.Kind.ANSWER, question.call(), 0, proto(42));
-            assertThat(answer.get(5, TimeUnit.SECONDS).getIndex()).isEqualTo(42);
-            assertThat(link.newestEntry()).hasValue(EntryKinds.FIRST);
-        }
-        await().until(() -> link.newestEntry().isEmpty());
-    }
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            if (greets) {
+                new Frame(Frame.Kind.HELLO, Hello.NEWEST, 0, new byte[] {0, 0, 0, 10}).writeTo(frames);
+            }
+            Frame.write(frames, Frame.Kind.ANSWER, question.call(), 0, proto(42));
+            frames.writeTo(caller.getOutputStream());
 
-    /** It says nothing of what it reads beyond version 2, and a frame that it does not know would end the connection. */
-    @Test
-    void whoAsksInTheFirstVersionIsNotGreeted() throws Exception {
-        listen(ANSWERS, this::twice);
-        Address at = addresses.get(ANSWERS);
-        try (Socket earlier = new Socket(at.host(), at.port())) {
-            earlier.setSoTimeout(5_000);
-            byte[] names = new Hello(ASKS, ANSWERS).frame().body();
-            new Frame(Frame.Kind.HELLO, 2, 0, names).writeTo(earlier.getOutputStream());
-            Frame.write(earlier.getOutputStream(), Frame.Kind.APPEND, 1, 0, proto(21));
-            DataInputStream in = new DataInputStream(earlier.getInputStream());
-            assertThat(Frame.read(in.read(), in, Frame.MAX_BODY).kind()).isEqualTo(Frame.Kind.ANSWER);
+            assertThatThrownBy(() -> answer.get(5, TimeUnit.SECONDS)).hasMessageContaining(why);
+            assertThat(link.newestEntry()).isEmpty();
         }
     }
 

@@ -295,7 +295,7 @@ public final class CommandCodec {
     }
 
     /**
-     * The same for older voters, without what later ones guard besides; empty where there is no such command.
+     * The form that idempotency keys are compared by, without what later kinds guard besides; empty where there is no such command.
      *
      * @param command of a later kind
      */
