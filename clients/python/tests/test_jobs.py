@@ -153,7 +153,6 @@ def test_a_child_process_reports_progress_and_sees_a_shutdown(
             child = multiprocessing.get_context({method!r}).Process(target=rank, args=(work,))
             child.start()
             child.join()
-            raise ringrift.Retry
     """
     worker = programs.worker(source, isolate=isolate)
     item = client.work.submit(work_type)

@@ -99,6 +99,7 @@ class LongJob:
             if is_long(work, len(self._begun)):
                 self._long_id = work.id
                 until("the end of the long job", lambda: self.let_go.is_set() or work.stopping, 120)
+                work.finished()
 
     def wait_until_running(self):
         until("the long job", lambda: self._long_id and self._client.work.get(self._long_id).status == "running")

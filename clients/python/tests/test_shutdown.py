@@ -28,11 +28,13 @@ def job(work):
 
 
 @pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
-@pytest.mark.parametrize("then", ["raise ringrift.Retry(after=60)", "time.sleep(600)"], ids=["retry", "too-slow"])
+@pytest.mark.parametrize(
+    "then", ["raise ringrift.Retry(after=60)", "time.sleep(600)", "return 15"], ids=["retry", "too-slow", "return"]
+)
 def test_work_that_is_given_back_returns_at_once_with_its_progress(
     client: ringrift.Client, programs: Programs, work_type: str, then: str, isolate: bool
 ) -> None:
-    grace = 60 if "Retry" in then else 2
+    grace = 2 if "sleep" in then else 60
     worker = programs.worker(UNTIL_STOPPING + then, isolate=isolate, options=f"grace={grace}")
     item = client.work.submit(work_type, max_attempts=1, retry_seconds=3600)
     programs.marked("began")
@@ -54,7 +56,7 @@ def test_work_may_finish_in_the_grace_period(
     client: ringrift.Client, programs: Programs, work_type: str, isolate: bool, number: int
 ) -> None:
     not_under_nohup = "signal.signal(signal.SIGHUP, signal.SIG_DFL)"
-    worker = programs.worker(not_under_nohup + UNTIL_STOPPING + "return 'finished'", isolate=isolate)
+    worker = programs.worker(not_under_nohup + UNTIL_STOPPING + "work.finished(); return 'finished'", isolate=isolate)
     item, later = client.work.submit(work_type), client.work.submit(work_type)
     programs.marked("began")
     until("its start", lambda: client.work.get(item.work_id).status == "running")
@@ -64,6 +66,19 @@ def test_work_may_finish_in_the_grace_period(
     assert worker.wait(60) == 0
     assert client.work.get(item.work_id).result == "finished"
     assert client.work.get(later.work_id).last_attempt == 0
+
+
+@pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
+def test_a_jobs_own_error_counts_during_a_shutdown(client, programs, work_type, isolate):
+    worker = programs.worker(UNTIL_STOPPING + "raise KeyError('card')", isolate=isolate)
+    item = client.work.submit(work_type, max_attempts=1)
+    programs.marked("began")
+
+    worker.terminate()
+
+    assert worker.wait(60) == 0
+    with pytest.raises(ringrift.WorkFailed, match="KeyError: 'card'"):
+        _ = client.work.get(item.work_id).result
 
 
 @pytest.mark.parametrize(("kind", "isolate"), [("def", False), ("def", True), ("async def", False)])

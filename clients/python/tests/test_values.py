@@ -3,7 +3,6 @@ from __future__ import annotations
 import enum
 import json
 import math
-import random
 import subprocess
 import sys
 from collections import Counter
@@ -125,31 +124,18 @@ def circular() -> list[Any]:
     ],
     ids=["object", "circular", "keys", "hostile"],
 )
-def test_what_has_no_json_is_refused_as_a_result_and_described_as_progress(value: Any, problem: str) -> None:
-    with pytest.raises(ValueError, match=problem):
-        plain(value)
-    assert len(encode(as_progress(value))) <= MAX_PROGRESS_BYTES
+def test_what_has_no_json_is_refused_as_a_result_and_as_progress(value: Any, problem: str) -> None:
+    for convert in (plain, as_progress):
+        with pytest.raises(ValueError, match=problem):
+            convert(value)
 
 
-def test_large_progress_keeps_its_small_entries() -> None:
-    kept = as_progress({"history": list(range(10**6)), "text": "ü" * 5000, "epoch": 7})
+def test_progress_is_kept_whole_or_refused() -> None:
+    largest = "x" * (MAX_PROGRESS_BYTES - 2)
 
-    assert kept["epoch"] == 7
-    assert kept["history"].startswith("[0, 1, 2")
-
-
-@pytest.mark.parametrize("seed", range(50))
-def test_any_progress_fits(seed: int) -> None:
-    chance = random.Random(seed)
-
-    def value(depth: int) -> Any:
-        leaves = [math.nan, 1 << 20_000, "\U0001f600" * chance.randrange(3000), "\udcff", Hostile(), b"x" * 5000, 1.5]
-        if depth == 0 or chance.random() < 0.2:
-            return chance.choice(leaves)
-        entries = [value(depth - 1) for _ in range(chance.choice([1, 2, 20]))]
-        return entries if chance.random() < 0.5 else {chance.choice([*leaves, i]): it for i, it in enumerate(entries)}
-
-    assert len(encode(as_progress(value(2)))) <= MAX_PROGRESS_BYTES
+    assert as_progress(largest) == largest
+    with pytest.raises(ValueError, match="has 4001 bytes of JSON and may have 4000"):
+        as_progress(largest + "x")
 
 
 @pytest.mark.parametrize(

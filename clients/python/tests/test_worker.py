@@ -168,6 +168,7 @@ def test_a_frozen_worker_of_the_same_node_completes_nothing_when_it_wakes(
             mark("began")
             while not work.stopping:
                 time.sleep(0.01)
+            work.finished()
             return "stale"
     """)
     item = client.work.submit(work_type, heartbeat_seconds=4, retry_seconds=0)

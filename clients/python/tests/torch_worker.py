@@ -54,7 +54,7 @@ def train(work: ringrift.Work) -> dict[str, Any]:
             if work.stopping:
                 torch.save(model.state_dict(), checkpoint)
                 raise ringrift.Retry
-        work.progress({"epoch": epoch, "loss": loss, "diverged": loss / 0 * 0, "huge": torch.zeros(1000, 1000)})
+        work.progress({"epoch": epoch, "loss": loss, "diverged": loss / 0 * 0})
     return {"slope": model.weight[0, 0], "nan": numpy.float32("nan"), "counts": {numpy.int64(1): numpy.arange(2)}}
 
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime, timedelta
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
-from .model import WorkItem
+if TYPE_CHECKING:
+    from .model import WorkItem
 
 
 class RingRiftError(Exception):
@@ -30,7 +31,7 @@ class LockLost(RingRiftError):
 
 
 class WorkFailed(RingRiftError):
-    """An item of `map` has failed or was cancelled. The message has the worker's error and traceback.
+    """A result was asked for, but its item has failed or was cancelled. The message has the worker's error and traceback.
 
     :ivar item: the `WorkItem`, with its `config`, `error` and `history`
     """
@@ -47,7 +48,7 @@ class WorkFailed(RingRiftError):
 
 
 class ResultsMissing(RingRiftError):
-    """Items of a sweep were never submitted, forgotten or deleted, or have not ended. The message names them."""
+    """Results were asked for, but their items were never submitted, forgotten or deleted, or have not ended. The message names them."""
 
 
 class WorkerStuck(RingRiftError):

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any, Literal, TypeVar
+
+from .errors import ResultsMissing, WorkFailed
 
 T = TypeVar("T")
 
@@ -100,6 +103,28 @@ class PastAttempt:
     error: str | None = None
 
 
+class _Result:
+    """The field `result`, which only a completed item lets a program read."""
+
+    # These read all fields together, the status among them, to print, compare or copy an item.
+    _COPIERS = (__name__, "dataclasses", "pprint", f"{__package__}.values")
+
+    def __set__(self, item: WorkItem, value: Any) -> None:
+        vars(item)["result"] = value
+
+    def __get__(self, item: WorkItem | None, owner: type) -> Any:
+        if item is None:
+            return None
+        if item.status == "completed" or sys._getframe(1).f_globals.get("__name__") in self._COPIERS:
+            return vars(item)["result"]
+        if item.is_over:
+            raise WorkFailed(item)
+        raise ResultsMissing(
+            f"The work item {item.work_id} is {item.status}, and has no result yet. "
+            "Wait for it with client.work.wait, or test is_over first."
+        )
+
+
 @dataclass(frozen=True)
 class WorkItem:
     """A work item as the cluster sees it. Times are RFC 3339.
@@ -108,7 +133,8 @@ class WorkItem:
     :ivar attempts: how many of its claims count
     :ivar attempt: names the last claim
     :ivar claimed_by: the node that holds it, or held it last
-    :ivar result: of what is completed
+    :ivar result: of a completed item. Reading it raises `WorkFailed` if the item has failed or was cancelled, and
+        `ResultsMissing` if it has not ended
     :ivar error: the last one, of everything else
     :ivar interruptions: how often it was given back because its worker shut down; these are no attempts
     :ivar pending_reason: why it is pending: dependencies, retry_pause, not_before, postponed, paused, limit,
@@ -136,7 +162,7 @@ class WorkItem:
     created_at: str | None = None
     changed_at: str | None = None
     times_out_at: str | None = None
-    result: Any = None
+    result: Any = _Result()
     error: Any = None
     interruptions: int = 0
     pending_reason: str | None = None
@@ -162,6 +188,16 @@ class WorkItem:
     def is_over(self) -> bool:
         """Whether it is completed, has failed for good or was cancelled."""
         return self.status in ENDED
+
+
+class UnsuccessfulItem(WorkItem):
+    """A failed or cancelled item from `as_completed`, whose loops read `item.result or item.error`."""
+
+    result = None
+
+
+def with_result_or_error(item: WorkItem) -> WorkItem:
+    return item if item.status == "completed" else UnsuccessfulItem(**vars(item))
 
 
 WorkId = str | WorkItem

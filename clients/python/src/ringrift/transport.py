@@ -40,6 +40,7 @@ from .errors import (
 )
 from .resolver import Resolver
 from .settings import Settings
+from .suspension import tell_worker
 from .tokens import is_revoked
 from .values import encode
 
@@ -212,6 +213,7 @@ class Transport:
                 if not (is_unsure or isinstance(error, _TRANSIENT)) and (
                     until is not None or not self._may_pass(error)
                 ):
+                    tell_worker(error)
                     raise
                 is_wasted = is_sent and size > _LARGE_BYTES and isinstance(error, ApiError)
                 refused_sends += is_wasted
@@ -222,6 +224,7 @@ class Transport:
                 )
                 timed_out = isinstance(error.__cause__, asyncio.TimeoutError)
                 if until is not None and clock() + pause >= until:
+                    tell_worker(reason if reason is not None and timed_out else error)
                     if reason is not None and timed_out:
                         raise AgentUnreachable(f"{reason} The next attempt timed out.") from reason
                     raise

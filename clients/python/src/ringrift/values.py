@@ -25,7 +25,6 @@ MAX_PROGRESS_BYTES = 4_000
 # Agents refuse numbers of more than 64 characters, and documents that are nested more than 32 deep.
 _MAX_INTEGER = 10**63
 _MAX_DEPTH = 32
-_MAX_PROGRESS_DEPTH = 16
 _SHORT_TEXT = 200
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 _MAX_WARNINGS = 50
@@ -54,7 +53,7 @@ def plain(value: Any) -> Any:
 
     :raises ValueError: a part has no such form; the message says which
     """
-    return _Converter(lenient=False).convert(value, ())
+    return _Converter().convert(value, ())
 
 
 def as_config(value: Any) -> Any:
@@ -71,22 +70,20 @@ def as_stored(value: Any) -> Any:
 
 
 def as_progress(value: Any) -> Any:
-    """Like `plain`, but never fails: what has no JSON form or is too large is replaced by a short description."""
-    converted = _Converter(lenient=True).convert(value, ())
-    if len(_dumps(converted)) <= MAX_PROGRESS_BYTES:
-        return converted
-    if not isinstance(converted, dict):
-        return describe(converted)
-    # The smallest entries go first, so that a long history does not push out the epoch and the loss.
-    kept: dict[str, Any] = {}
-    free = MAX_PROGRESS_BYTES
-    for name, entry in sorted(converted.items(), key=lambda pair: len(_dumps(pair))):
-        for candidate in (entry, describe(entry)):
-            if (size := len(_dumps({name: candidate}))) <= free:
-                kept[name] = candidate
-                free -= size
-                break
-    return {name: kept[name] for name in converted if name in kept}
+    """Like `plain`, but it also refuses a value that is too large.
+
+    :raises ValueError: the message has the cause and the way out
+    """
+    try:
+        converted = plain(value)
+    except ValueError as error:
+        raise ValueError(f"The progress is not JSON: {error}. Convert it yourself, or leave it out.") from None
+    if (size := len(_dumps(converted))) > MAX_PROGRESS_BYTES:
+        raise ValueError(
+            f"The progress has {size} bytes of JSON and may have {MAX_PROGRESS_BYTES}: "
+            "report a count, or store it elsewhere and report its location."
+        )
+    return converted
 
 
 def describe(value: Any, limit: int = _SHORT_TEXT) -> str:
@@ -135,27 +132,17 @@ def _copy(value: Any) -> Any:
 
 
 class _Converter:
-    """One conversion. A lenient one describes what it cannot convert, and limits its effort to what progress holds."""
-
-    def __init__(self, lenient: bool) -> None:
-        self._lenient = lenient
-        self._max_depth = _MAX_PROGRESS_DEPTH if lenient else _MAX_DEPTH
-        self._max_length = MAX_PROGRESS_BYTES // 2 if lenient else math.inf
-        self._values_left = 10 * MAX_PROGRESS_BYTES if lenient else math.inf
+    """One conversion."""
 
     def convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
         try:
             return self._convert(value, path)
         except Exception as error:
-            if self._lenient:
-                self._values_left -= _SHORT_TEXT  # A description costs about as much as so many values.
-                return describe(value) if self._values_left >= 0 else "..."
             if isinstance(error, _Unfit):
                 raise
             raise _Unfit(f"a {type(value).__name__} cannot be written as JSON: {describe(error)}", path) from None
 
     def _convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
-        self._values_left -= 1
         if value is None or isinstance(value, bool):
             return value
         if isinstance(value, str):
@@ -164,10 +151,8 @@ class _Converter:
             return int(value) if abs(value) < _MAX_INTEGER else str(value)
         if isinstance(value, float):
             return float(value) if math.isfinite(value) else json.dumps(value)
-        if len(path) >= self._max_depth or self._values_left < 0:
-            raise _Unfit(f"it contains itself, or is nested more than {self._max_depth} deep", path[:3])
-        if _length(value) > self._max_length:
-            raise _Unfit("it is too long", path)
+        if len(path) >= _MAX_DEPTH:
+            raise _Unfit(f"it contains itself, or is nested more than {_MAX_DEPTH} deep", path[:3])
         if isinstance(value, Mapping):
             return self._object(value, path)
         if isinstance(value, (list, tuple)):
@@ -178,9 +163,7 @@ class _Converter:
         converted: dict[str, Any] = {}
         for key, entry in value.items():
             name = self._name(key, path)
-            if self._lenient:
-                name = cut(name, _SHORT_TEXT)
-            elif name in converted:
+            if name in converted:
                 raise _Unfit(f"two keys are both written as {name!r}", path)
             converted[name] = self.convert(entry, (*path, name))
         return converted
@@ -194,7 +177,6 @@ class _Checker(_Converter):
     """A conversion that changes no type in silence. Tuples count as lists, and NumPy's scalars as numbers."""
 
     def __init__(self, subject: str, refuse_numbers: bool) -> None:
-        super().__init__(lenient=False)
         self._subject = subject
         self._refuse_numbers = refuse_numbers
 
@@ -216,7 +198,7 @@ class _Checker(_Converter):
         return converted
 
     def _name(self, key: Any, path: tuple[str | int, ...]) -> str:
-        name = _Converter(lenient=False)._name(key, path)
+        name = _Converter()._name(key, path)
         if not isinstance(key, str):
             self._warn(dict, path, f"has the key {describe(key, 60)}, which arrives as the str {describe(name, 60)}")
         return name
@@ -238,13 +220,6 @@ class _Unfit(ValueError):
 
 def _place(path: Iterable[str | int]) -> str:
     return "".join(f"[{step!r}]" for step in path)
-
-
-def _length(value: Any) -> int:
-    """Counts the elements without copying them, which could take a tensor of gigabytes off its GPU."""
-    if isinstance(shape := getattr(value, "shape", None), tuple):
-        return int(math.prod(shape))
-    return len(value) if isinstance(value, (Sequence, Mapping, Set)) else 1
 
 
 def _simpler(value: Any, path: tuple[str | int, ...]) -> Any:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import atexit
 import os
-from collections.abc import Generator, Iterable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import TYPE_CHECKING, Any, overload
 
-from .model import BulkResult, Seconds, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType
+from .model import BulkResult, Seconds, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType, with_result_or_error
 from .portal import Blocking
 from .sweep.bulk import ids_of
-from .sweep.mapping import Sweep, result_of
+from .sweep.mapping import Sweep, result_of, result_or_failure
 from .sweep.window import DEFAULT_WINDOW
 from .work import AsyncWork, SweepOptions, WorkOptions, new_sweep
 
@@ -73,7 +73,8 @@ class WorkQueue:
         :raises AlreadyExists: the name was used for other configs, another type or other options
         """
         sweep = new_sweep(work_type, configs, name, window, progress, options)
-        return sweep.watched(_results(self._run(sweep, ordered=True), return_exceptions))
+        convert = result_or_failure if return_exceptions else result_of
+        return sweep.watched(_converted(self._run(sweep, ordered=True), convert))
 
     @overload
     def as_completed(self, work_type: Iterable[WorkId], /) -> Generator[WorkItem, None, None]: ...
@@ -102,12 +103,14 @@ class WorkQueue:
     ) -> Generator[WorkItem, None, None]:
         """Like `map`, but yields each `WorkItem` as it ends, with its `config`, `status`, and `result` or `error`.
 
+        Only here is the `result` of a failed or cancelled item None, so test its `status`.
+
         `as_completed(items)` waits for items or ids that were submitted before. Their results are not held for you,
         so it raises `NotFound` if one was forgotten.
         """
         if isinstance(work_type, str):
             sweep = new_sweep(work_type, configs, name, window, progress, options)
-            return sweep.watched(self._run(sweep, ordered=False))
+            return sweep.watched(_converted(self._run(sweep, ordered=False), with_result_or_error))
         ids = ids_of(work_type)
         return self._work.each(lambda it: it.as_completed(ids))
 
@@ -161,7 +164,8 @@ class WorkQueue:
         """Waits until an item is completed, has failed for good or was cancelled. It outlasts outages.
 
         :param timeout: None waits as long as it takes
-        :return: the item as it is then, or when the time is over; `is_over` tells which
+        :return: the item as it is then, or when the time is over; `is_over` tells which. Its `result` raises unless it
+            is completed
         """
         return self._work.call(lambda it: it.wait(work_id, timeout))
 
@@ -295,7 +299,9 @@ class WorkQueue:
         return self._work.call(lambda it: it.resume(work_type))
 
 
-def _results(items: Generator[WorkItem, None, None], return_exceptions: bool) -> Generator[Any, None, None]:
+def _converted(
+    items: Generator[WorkItem, None, None], convert: Callable[[WorkItem], Any]
+) -> Generator[Any, None, None]:
     with closing(items):
         for item in items:
-            yield result_of(item, return_exceptions)
+            yield convert(item)

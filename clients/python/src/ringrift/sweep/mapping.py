@@ -115,9 +115,9 @@ class Sweep:
         return item
 
 
-def result_of(item: WorkItem, return_exceptions: bool) -> Any:
-    if item.status == "completed":
-        return item.result
-    if return_exceptions:
-        return WorkFailed(item)
-    raise WorkFailed(item)
+def result_or_failure(item: WorkItem) -> Any:
+    return item.result if item.status == "completed" else WorkFailed(item)
+
+
+def result_of(item: WorkItem) -> Any:
+    return item.result

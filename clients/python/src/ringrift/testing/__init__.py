@@ -146,10 +146,10 @@ class _Call:
         except (Retry, Postpone, GiveUp, Interrupted, SystemExit) as raised:
             if isinstance(raised, SystemExit) and raised.code:
                 raise
-            self._ended(Outcome.of_error(raised, self.work.stopping and not self.work._finished))
+            self._ended(Outcome.of_error(raised, self.work._stopping() and not self.work._finished))
 
     def returned(self, value: Any) -> None:
-        self._ended(Outcome.of_result(value))
+        self._ended(self.work._outcome_of(value))
 
     def _ended(self, outcome: Outcome) -> None:
         job = self.job
@@ -157,7 +157,7 @@ class _Call:
             job.progress.append(from_child)
         if self.work.over is not None:
             job.status = "cancelled"
-        elif outcome.is_given_back(self.work.stopping):
+        elif outcome.is_given_back(self.work._stopping()):
             job.status, job.error = "given_back", outcome.error
         else:
             job.status = _STATUSES.get(outcome.kind, "retry")

@@ -85,7 +85,7 @@ class Channel:
 class IsolatedWork(Work):
     def __init__(self, assignment: dict[str, Any], channel: Channel) -> None:
         item = read(WorkItem, assignment["item"])
-        super().__init__(item, item.last_attempt, self._is_stopping, Mailbox(assignment["mailbox"]))
+        super().__init__(item, item.last_attempt, self._told_to_stop, Mailbox(assignment["mailbox"]))
         self.slot = assignment["slot"]
         self._channel = channel
         self._sigterm = SigtermWatch()
@@ -93,10 +93,6 @@ class IsolatedWork(Work):
         self._signalled = False
         self._raised = False
         self._ended = False
-
-    @property
-    def stopping(self) -> bool:
-        return self._is_stopping()
 
     @property
     def over(self) -> str | None:
@@ -116,9 +112,9 @@ class IsolatedWork(Work):
             if self._in_child():
                 raise  # A fork of the function ends with its own status.
             outcome = Outcome.of_error(error, self._told_to_stop() and not self._finished)
-            signalled = self._was_cut_short() or (self._signalled and not self._finished)
-            return outcome.after_sigterm() if signalled else outcome
-        return SIGNALLED if self._was_cut_short() else Outcome.of_result(value)
+            is_stopped = outcome.is_given_back(self._told_to_stop())
+            return outcome.after_sigterm() if is_stopped or self._was_cut_short() else outcome
+        return SIGNALLED if self._was_cut_short() else self._outcome_of(value)
 
     def _was_cut_short(self) -> bool:
         if self._finished:
@@ -130,7 +126,7 @@ class IsolatedWork(Work):
     def _told_to_stop(self) -> bool:
         return self._signalled or "stopping" in self._channel.orders()
 
-    def _is_stopping(self) -> bool:
+    def _read_stopping(self) -> bool:
         if not self._watched:
             self._watched = True
             self._channel.send({"watches_stopping": True})

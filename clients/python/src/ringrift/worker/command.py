@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..suspension import SUSPENDED_FILE_VARIABLE
 from ..values import as_progress, cut, encode
 from .handle import Work
 from .mailbox import scratch_directory
@@ -22,7 +23,7 @@ from .outcome import MAX_RESULT_BYTES, SIGNALLED, Outcome
 from .supervised import SupervisedExecution
 
 _PROGRESS_POLL_SECONDS = 0.5
-_MAX_PROGRESS_FILE_BYTES = 65_536
+_MAX_PROGRESS_FILE_BYTES = 1 << 20
 # Linux refuses to start a program with a variable of more than 128 KiB.
 _MAX_VARIABLE_BYTES = 100_000
 
@@ -50,18 +51,20 @@ class CommandExecution(SupervisedExecution):
         super().__init__(work, grace)
         self._handler = handler
         self._progress_content = ""
+        self._refused_progress: str | None = None
 
     async def _run(self) -> Outcome:
         with tempfile.TemporaryDirectory(
             prefix="ringrift-", dir=scratch_directory(), ignore_cleanup_errors=True
         ) as directory:
-            names = ("config.json", "progress", "result", "finished")
-            config, progress, result, finished = (Path(directory, name) for name in names)
+            names = ("config.json", "progress", "result", "finished", "suspended")
+            config, progress, result, finished, suspended = (Path(directory, name) for name in names)
             environment = {
                 "RINGRIFT_WORK_CONFIG_FILE": str(config),
                 "RINGRIFT_WORK_PROGRESS_FILE": str(progress),
                 "RINGRIFT_WORK_RESULT_FILE": str(result),
                 "RINGRIFT_WORK_FINISHED_FILE": str(finished),
+                SUSPENDED_FILE_VARIABLE: str(suspended),
             }
             document = json.dumps(self._work.config)
             config.write_text(document)
@@ -75,10 +78,13 @@ class CommandExecution(SupervisedExecution):
                 await asyncio.wait([status], timeout=_PROGRESS_POLL_SECONDS)
                 self._read_progress(progress)
                 tree.note_handler()
+            if self._refused_progress is not None:
+                return Outcome("failed", error=self._refused_progress)
             # Many programs answer SIGTERM by saving, reporting and exiting with 0, in the middle of their work.
             if tree.cut_short and not (status.result() == 0 and finished.exists()):
                 return SIGNALLED
-            return self._outcome(status.result(), result)
+            outcome = self._outcome(status.result(), result)
+            return Outcome.suspended(outcome.error) if outcome.kind == "failed" and suspended.exists() else outcome
 
     def _read_progress(self, file: Path) -> None:
         with suppress(OSError), file.open("rb") as opened:
@@ -89,7 +95,16 @@ class CommandExecution(SupervisedExecution):
                 value = _json_or_text(content)
                 if isinstance(value, str):  # The command may append a line for each report, or redraw a bar.
                     value = _json_or_text(re.split(r"[\r\n]", content)[-1])
-                self._work._set_progress(as_progress(value))
+                self._report_progress(value)
+
+    def _report_progress(self, value: Any) -> None:
+        try:
+            self._work._set_progress(as_progress(value))
+        except ValueError as refused:
+            if self._refused_progress is None:
+                self._refused_progress = f"RINGRIFT_WORK_PROGRESS_FILE: {refused}"
+                self.interrupt()
+                asyncio.get_running_loop().call_later(self._grace, self.kill)
 
     def _outcome(self, status: int, result: Path) -> Outcome:
         if status != 0:

@@ -15,6 +15,7 @@ from ..process.hooks import note_waiting_for_stop
 from ..stop_readers import StopReaders
 from ..values import as_progress
 from .mailbox import Mailbox
+from .outcome import STOPPED_EARLY, Outcome
 
 
 class Work:
@@ -50,15 +51,24 @@ class Work:
         self._over: str | None = None
         self._readers: StopReaders | None = None
         self._finished = False
+        self._saw_stopping = False
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _for_child, (self._item(), self.slot, self._mailbox.path, socket.gethostname())
 
     @property
     def stopping(self) -> bool:
-        """The worker is shutting down: save your state and raise `Retry`, or finish soon."""
+        """The worker is shutting down: save your state, and return or raise `Retry`.
+
+        Once a job has seen it true, its item is given back, unless the job calls `finished`.
+        """
         note_waiting_for_stop()
-        return bool(self._mailbox.state().get("stopping")) if self._in_child() else self._stopping()
+        stopping = self._read_stopping()
+        if stopping and not self._saw_stopping:
+            self._saw_stopping = True
+            if self._in_child():
+                self._mailbox.put_saw_stopping()
+        return stopping
 
     @property
     def over(self) -> str | None:
@@ -68,8 +78,9 @@ class Work:
         return self._mailbox.state().get("over") if self._in_child() else over
 
     def progress(self, value: Any) -> None:
-        """Reports how far the work is. It takes any value, and shortens one of more than 4,000 bytes of JSON.
+        """Reports how far the work is. The value is converted like a result.
 
+        :raises ValueError: it cannot be converted, or has more than 4,000 bytes of JSON
         :raises Interrupted: the attempt is over
         """
         if (over := self.over) is not None:
@@ -77,19 +88,28 @@ class Work:
         if self._in_child():
             self._mailbox.put_progress(as_progress(value))
         else:
+            progress = as_progress(value)
             self._mailbox.discard_progress()
-            self._set_progress(as_progress(value))
+            self._set_progress(progress)
 
     def finished(self) -> None:
-        """Says that all the work is done, so that returning completes the item even if the job has handled SIGTERM.
+        """Says that all the work is done, so that returning completes the item even during a shutdown.
 
-        Without this call such a job is given back, because libraries answer SIGTERM by saving and returning early.
+        Without this call, a job that has seen `stopping` or handled SIGTERM is given back: it may have returned early.
 
         :raises RuntimeError: it was called in a child process
         """
         if self._in_child():
             raise RuntimeError("work.finished() was called in a child process: call it in the worker's function.")
         self._finished = True
+
+    def _read_stopping(self) -> bool:
+        return bool(self._mailbox.state().get("stopping")) if self._in_child() else self._stopping()
+
+    def _outcome_of(self, returned: Any) -> Outcome:
+        if not self._finished and (self._saw_stopping or self._mailbox.saw_stopping()):
+            return STOPPED_EARLY
+        return Outcome.of_result(returned)
 
     def _in_child(self) -> bool:
         return os.getpid() != self._pid

@@ -68,7 +68,7 @@ class InlineExecution:
         inherits_thread = self._slot in _idle_threads
         with marking_children():
             outcome = await self._call()
-        if self._work.over is not None or outcome.is_given_back(self._work.stopping):
+        if self._work.over is not None or outcome.is_given_back(self._work._stopping()):
             self._begin_stop(0, self._grace)
         if self._stopping is not None:
             await asyncio.wait([self._stopping])  # Its processes may be saving their state.
@@ -156,11 +156,11 @@ class InlineExecution:
             return Outcome.of_result(value)
         if self._sigterm is not None and self._sigterm.handled:
             return SIGNALLED
-        return INTERRUPTED if self.call and self.call.interrupted else Outcome.of_result(value)
+        return INTERRUPTED if self.call and self.call.interrupted else self._work._outcome_of(value)
 
     def _raised(self, error: BaseException) -> Outcome:
         handled = self._sigterm is not None and self._sigterm.handled and not self._work._finished
-        outcome = Outcome.of_error(error, self._work.stopping and not self._work._finished)
+        outcome = Outcome.of_error(error, self._work._stopping() and not self._work._finished)
         return outcome.after_sigterm() if handled else outcome
 
 

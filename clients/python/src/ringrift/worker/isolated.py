@@ -151,7 +151,7 @@ class IsolatedExecution(SupervisedExecution):
     def _may_keep(self, tree: ProcessTree) -> bool:
         """After a failure its state, such as CUDA's, cannot be trusted."""
         healthy = self._outcome.done() and self._outcome.result().kind in ("completed", "postponed")
-        wanted = self._handler.keep and not self._work.stopping and self._work.slot not in self._handler.idle
+        wanted = self._handler.keep and not self._work._stopping() and self._work.slot not in self._handler.idle
         return wanted and healthy and not (self._must_end or tree.exited.done())
 
     async def _end(self, tree: ProcessTree) -> None:

@@ -1,4 +1,4 @@
-"""Two files through which a job's child processes report progress, and learn that the job has to stop."""
+"""The files through which a job's child processes report progress, and learn that the job has to stop."""
 
 from __future__ import annotations
 
@@ -63,9 +63,16 @@ class Mailbox:
             return {}
         return state
 
+    def put_saw_stopping(self) -> None:
+        self._write("saw-stopping", True)
+
+    def saw_stopping(self) -> bool:
+        return os.access(f"{self.path}.saw-stopping", os.F_OK)
+
     def close(self) -> None:
         if self._has_state:
             _remove(f"{self.path}.state")
+            _remove(f"{self.path}.saw-stopping")
 
     def _write(self, name: str, value: Any) -> None:
         new = Path(self._private_name())

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import math
+import signal
+import subprocess
 import traceback
 from contextlib import suppress
 from dataclasses import dataclass
@@ -12,12 +14,15 @@ from typing import Any, Literal
 
 from ..errors import GiveUp, Interrupted, Postpone, Retry
 from ..running import is_clean_exit
+from ..suspension import suspension_behind
 from ..values import cut, describe, encode, plain
 from .stacks import is_ours
 
 MAX_RESULT_BYTES = 1_000_000
 MAX_ERROR_CHARACTERS = 8_000
 _MAX_PAUSE_SECONDS = 30 * 24 * 3600
+_SUSPENDED_PAUSE_SECONDS = 5
+_STOP_STATUSES = (-signal.SIGTERM, -signal.SIGINT, -signal.SIGHUP)
 
 
 @dataclass(frozen=True)
@@ -56,24 +61,37 @@ class Outcome:
         )
 
     @staticmethod
+    def suspended(cause: str) -> Outcome:
+        return Outcome(
+            "postponed",
+            error=f"it needs the cluster's state, which is suspended: {cause}",
+            pause=_SUSPENDED_PAUSE_SECONDS,
+        )
+
+    @staticmethod
     def of_error(error: BaseException, stopping: bool) -> Outcome:
         """:param stopping: the worker is shutting down, so an exit with status 0 does not show that the work is done"""
         if is_clean_exit(error):
             return INTERRUPTED if stopping else Outcome("completed")
-        if isinstance(error, Retry):
-            message = _message(error) or "it raised Retry"
-            return Outcome("failed", error=message) if error.after is None else _delayed("failed", message, error)
         if isinstance(error, Postpone):
             return _delayed("postponed", _message(error) or "it raised Postpone", error)
         if isinstance(error, GiveUp):
             return Outcome("fatal", error=_message(error) or "it raised GiveUp")
-        interrupted = isinstance(error, (Interrupted, asyncio.CancelledError))
+        if stopping and (isinstance(error, Retry) or _is_stopped_subprocess(error)):
+            return Outcome("signalled", error=_message(error))
+        if isinstance(error, (Interrupted, asyncio.CancelledError)):
+            return Outcome("interrupted", error=_with_traceback(error))
+        if (refusal := suspension_behind(error)) is not None:
+            return Outcome.suspended(_message(refusal))
+        if isinstance(error, Retry):
+            message = _message(error) or "it raised Retry"
+            return Outcome("failed", error=message) if error.after is None else _delayed("failed", message, error)
         is_exit = isinstance(error, SystemExit) and isinstance(error.code, int)
-        return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error), is_exit=is_exit)
+        return Outcome("failed", error=_with_traceback(error), is_exit=is_exit)
 
     def is_given_back(self, stopping: bool) -> bool:
-        """Whether the item returns at once and at no cost. During a shutdown, failures are not the item's fault."""
-        return self.kind == "signalled" or (stopping and self.kind in ("failed", "interrupted"))
+        """Whether the item returns at once and at no cost. A job's own error counts even during a shutdown."""
+        return self.kind == "signalled" or (stopping and self.kind == "interrupted")
 
     def after_sigterm(self) -> Outcome:
         """What an exception means if the job has got SIGTERM: only a deliberate one still counts."""
@@ -84,6 +102,14 @@ class Outcome:
 
 INTERRUPTED = Outcome("interrupted", error="it was interrupted")
 SIGNALLED = Outcome("signalled", error="it got SIGTERM, and did not say that it had finished")
+STOPPED_EARLY = Outcome(
+    "signalled", error="it returned after it had seen work.stopping. If it had done all its work, call work.finished()"
+)
+
+
+def _is_stopped_subprocess(error: BaseException) -> bool:
+    """Ctrl-C and systemd signal the worker together with the subprocesses of its jobs."""
+    return isinstance(error, subprocess.CalledProcessError) and error.returncode in _STOP_STATUSES
 
 
 def _delayed(kind: Literal["failed", "postponed"], message: str, error: Retry | Postpone) -> Outcome:

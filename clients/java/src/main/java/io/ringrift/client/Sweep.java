@@ -78,7 +78,7 @@ public final class Sweep {
      *     name is in use.
      */
     public Stream<JsonNode> map(Iterable<?> configs) {
-        return items(configs, true).map(WorkItem::requireResult);
+        return items(configs, true).map(WorkItem::result);
     }
 
     /** Like {@link #map}, but reads each result with {@link WorkItem#resultAs}. */

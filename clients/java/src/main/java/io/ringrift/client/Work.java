@@ -21,6 +21,7 @@ public final class Work {
     private volatile Optional<JsonNode> progress = Optional.empty();
     private volatile Optional<String> over = Optional.empty();
     private volatile boolean finished;
+    private volatile boolean sawStopping;
 
     Work(WorkItem item, Worker worker, int slot) {
         this.slot = slot;
@@ -70,8 +71,8 @@ public final class Work {
     }
 
     /**
-     * Says that all the work is done, so that returning completes the item even if the function was interrupted at the end
-     * of the grace. Without this call such work is given back.
+     * Says that all the work is done, so that returning completes the item even if the function has seen
+     * {@link #stopping} or was interrupted at the end of the grace. Without this call such work is given back.
      */
     public void finished() {
         finished = true;
@@ -96,11 +97,19 @@ public final class Work {
     }
 
     /**
-     * Whether the worker is being closed: finish soon, or save what there is and throw {@link WorkFailure#retry}. That
-     * gives the work back, and costs no attempt.
+     * Whether the worker is being closed: save what there is, and return or throw {@link WorkFailure#retry}. Once the
+     * function has seen it true, the work is given back at no cost, unless the function calls {@link #finished}.
      */
     public boolean stopping() {
-        return worker.isStopping();
+        boolean stopping = worker.isStopping();
+        if (stopping) {
+            sawStopping = true;
+        }
+        return stopping;
+    }
+
+    boolean sawStopping() {
+        return sawStopping;
     }
 
     /**
@@ -112,9 +121,9 @@ public final class Work {
     }
 
     /**
-     * Sets the progress that is shown with the work within two seconds: any JSON of up to 4,096 bytes. Any
-     * other value is ignored, with one warning in the log.
+     * Sets the progress that is shown with the work within two seconds: any JSON of up to 4,096 bytes.
      *
+     * @throws IllegalArgumentException the value is larger, or is not JSON
      * @throws CancellationException this attempt no longer counts
      */
     public void progress(Object value) {
@@ -124,7 +133,10 @@ public final class Work {
         try {
             progress = Optional.of(Json.snapshot(value, MOST_PROGRESS));
         } catch (IllegalArgumentException unfit) {
-            warnOfProgress(unfit.getMessage());
+            throw new IllegalArgumentException(
+                    "The progress " + unfit.getMessage()
+                            + ": report a count, or store it elsewhere and report its location.",
+                    unfit);
         }
     }
 

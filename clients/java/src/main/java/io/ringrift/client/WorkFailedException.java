@@ -2,7 +2,7 @@ package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** An item of a {@link Sweep} has failed or was cancelled. The message has the worker's error and stack trace. */
+/** A result was asked for, but its item has failed or was cancelled. The message has the worker's error and stack trace. */
 public final class WorkFailedException extends RingRiftException {
     private static final long serialVersionUID = 1;
 

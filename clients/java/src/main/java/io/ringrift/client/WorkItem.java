@@ -107,8 +107,20 @@ public record WorkItem(JsonNode json) {
         return Optional.ofNullable(TypedJson.read(progress(), type, "The progress of work " + id()));
     }
 
-    /** The result of completed work. */
+    /**
+     * The result of completed work.
+     *
+     * @throws WorkFailedException the work has failed or was cancelled
+     * @throws IllegalStateException the work has not ended
+     */
     public JsonNode result() {
+        if (!isOver()) {
+            throw new IllegalStateException(
+                    label() + " is " + status() + ", and has no result yet. Wait for it with work().await.");
+        }
+        if (!status().equals("completed")) {
+            throw new WorkFailedException(this);
+        }
         return json.path("result");
     }
 
@@ -120,18 +132,7 @@ public record WorkItem(JsonNode json) {
      * @throws IllegalArgumentException the result does not fit that class
      */
     public <T> T resultAs(Class<T> type) {
-        if (!isOver()) {
-            throw new IllegalStateException(
-                    label() + " is " + status() + ", and has no result yet. Wait for it with work().await.");
-        }
-        return TypedJson.read(requireResult(), type, "The result of work " + id());
-    }
-
-    JsonNode requireResult() {
-        if (!status().equals("completed")) {
-            throw new WorkFailedException(this);
-        }
-        return result();
+        return TypedJson.read(result(), type, "The result of work " + id());
     }
 
     /** The last error of work that is not completed. */

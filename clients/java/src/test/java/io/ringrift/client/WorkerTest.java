@@ -227,32 +227,52 @@ class WorkerTest {
         }
     }
 
-    @Test
-    void aWorkerThatIsClosedLetsWorkEndAndGivesTheRestBack() throws Exception {
-        for (boolean listens : new boolean[] {true, false}) {
-            CountDownLatch begun = new CountDownLatch(1);
-            try (StubAgent agent = agent(question -> DONE)) {
-                Worker worker = worker(agent)
-                        .grace(Duration.ofMillis(listens ? 20_000 : 100))
-                        .on("t", work -> {
-                            begun.countDown();
-                            while (!(listens && work.stopping())) {
-                                TimeUnit.MILLISECONDS.sleep(5);
-                            }
-                            return "saved";
-                        })
-                        .start();
-                assertThat(begun.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-                worker.close();
-
-                if (listens) {
-                    assertThat(said(agent, "complete").path("result").asText()).isEqualTo("saved");
-                } else {
-                    assertThat(said(agent, "release").path("attempt").asInt()).isEqualTo(2);
-                    assertThat(agent.asked()).noneMatch(asked -> isStep(asked, "fail"));
-                }
+    @ParameterizedTest
+    @CsvSource({"returns, release", "finishes, complete", "retries, release", "throws, fail", "sleeps, release"})
+    void atAShutdownOnlyFinishedWorkCompletesAndAnErrorCounts(String way, String step) throws Exception {
+        try (StubAgent agent = agent(question -> DONE)) {
+            try (Worker worker = worker(agent)
+                    .grace(Duration.ofMillis(way.equals("sleeps") ? 100 : 20_000))
+                    .on("t", work -> {
+                        while (way.equals("sleeps") || !work.stopping()) {
+                            TimeUnit.MILLISECONDS.sleep(5);
+                        }
+                        switch (way) {
+                            case "finishes" -> work.finished();
+                            case "retries" -> throw WorkFailure.retry("saved");
+                            case "throws" -> throw new IOException("disk full");
+                            default -> work.progress(15);
+                        }
+                        return "saved";
+                    })
+                    .start()) {
+                said(agent, "start");
             }
+            assertThat(agent.asked())
+                    .filteredOn(asked -> asked.target().matches("/work/w/(release|complete|fail)"))
+                    .extracting(Asked::target)
+                    .containsExactly("/work/w/" + step);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RAFT_DISABLED, postpone", "NO_QUORUM, postpone", "VERSION_CONFLICT, fail"})
+    void aJobThatMeetsASuspensionIsPostponed(String code, String step) throws IOException {
+        JsonNode said = said(step, work -> {
+            throw new IllegalStateException(
+                    ApiException.of(503, Json.object().put("code", code).put("error", "no keys now")));
+        });
+        assertThat(said.toString()).contains("no keys now");
+    }
+
+    @Test
+    void onlyCompletedWorkHasAResult() {
+        Function<String, WorkItem> item =
+                status -> new WorkItem(Json.object().put("work_id", "w").put("status", status));
+
+        assertThatExceptionOfType(WorkFailedException.class).isThrownBy(item.apply("failed")::result);
+        assertThatExceptionOfType(WorkFailedException.class).isThrownBy(item.apply("cancelled")::result);
+        assertThatIllegalStateException().isThrownBy(item.apply("running")::result);
     }
 
     record Metrics(float loss, Path model, Instant at, Duration took, Optional<LocalDate> day, OptionalInt none) {}
@@ -293,15 +313,17 @@ class WorkerTest {
     }
 
     @Test
-    void noProgressEndsTheWork() throws IOException {
-        JsonNode said = said("complete", work -> {
-            work.progress(cycle());
-            work.progress(new Object());
-            work.progress("x".repeat(5_000));
-            work.progress(null);
+    void progressThatCannotBeStoredIsRefused() throws IOException {
+        assertThat(errorOfProgress(cycle())).contains("The progress is not JSON");
+        assertThat(errorOfProgress("x".repeat(5_000))).contains("has 5002 bytes of JSON and may have 4096");
+    }
+
+    private static String errorOfProgress(Object value) throws IOException {
+        JsonNode said = said("fail", work -> {
+            work.progress(value);
             return "done";
         });
-        assertThat(said.path("result").asText()).isEqualTo("done");
+        return said.path("error").asText();
     }
 
     @Test

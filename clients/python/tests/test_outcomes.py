@@ -1,0 +1,108 @@
+"""An outcome is true, or it is an error."""
+
+from __future__ import annotations
+
+import dataclasses
+import pickle
+import pprint
+import signal
+import subprocess
+import sys
+
+import pytest
+
+import ringrift
+from ringrift.testing import run
+from ringrift.values import plain
+from ringrift.worker.outcome import Outcome
+
+from .programs import working
+
+
+@pytest.mark.parametrize(
+    ("status", "error"),
+    [
+        ("failed", ringrift.WorkFailed),
+        ("cancelled", ringrift.WorkFailed),
+        ("pending", ringrift.ResultsMissing),
+        ("running", ringrift.ResultsMissing),
+    ],
+)
+def test_an_item_without_a_result_raises_but_can_be_shown_and_copied(status, error):
+    item = ringrift.WorkItem("w-7", "t", {}, status)
+
+    with pytest.raises(error, match="w-7"):
+        _ = item.result
+    assert "result=None" in repr(item)
+    assert status in pprint.pformat(item, width=20)
+    assert pickle.loads(pickle.dumps(item)) == dataclasses.replace(item) == item
+    assert dataclasses.asdict(item)["status"] == plain(item)["status"] == status
+
+
+def test_as_completed_yields_a_result_or_an_error(client, work_type):
+    client.worker(work_type)(lambda work: work.config["to"])
+
+    with working(client):
+        items = list(client.work.as_completed(work_type, [{"to": 1}, {"typo": 1}], max_attempts=1))
+
+    for ended in (items, client.work.as_completed(items)):
+        assert {str(item.result or item.error)[:8] for item in ended} == {"1", "KeyError"}
+    with pytest.raises(ringrift.WorkFailed, match="KeyError"):
+        [client.work.wait(item).result for item in items]
+
+
+@pytest.mark.parametrize(
+    ("stop_after", "finishes", "status"), [(1, False, "given_back"), (1, True, "completed"), (3, False, "completed")]
+)
+def test_a_job_that_has_seen_the_shutdown_completes_only_if_it_says_so(stop_after, finishes, status):
+    def job(work):
+        for step in range(3):
+            if work.stopping:
+                break
+            work.progress(step)
+        if finishes:
+            work.finished()
+
+    assert run(job, stop_after=stop_after).status == status
+
+
+def caused_by(cause):
+    error = RuntimeError("no settings")
+    error.__cause__ = cause
+    return error
+
+
+@pytest.mark.parametrize(
+    ("error", "kind"),
+    [
+        (ringrift.RaftDisabled("off"), "postponed"),
+        (caused_by(ringrift.NoQuorum("off")), "postponed"),
+        (caused_by(ringrift.NotFound("no key")), "failed"),
+    ],
+)
+def test_only_a_suspension_postpones_a_job(error, kind):
+    assert Outcome.of_error(error, stopping=False).kind == kind
+
+
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="it has no groups of exceptions")
+def test_a_suspension_is_found_in_a_group():
+    group = ExceptionGroup("tasks", [ringrift.RaftDisabled("off")])  # noqa: F821
+
+    assert Outcome.of_error(group, stopping=False).kind == "postponed"
+
+
+@pytest.mark.parametrize(("status", "is_given_back"), [(-signal.SIGINT, True), (1, False)])
+def test_a_subprocess_that_got_the_workers_signal_is_not_the_jobs_error(status, is_given_back):
+    outcome = Outcome.of_error(subprocess.CalledProcessError(status, "train"), stopping=True)
+
+    assert outcome.is_given_back(stopping=True) == is_given_back
+
+
+def test_a_programs_progress_that_is_too_large_fails_its_attempt(client, programs, work_type):
+    item = client.work.submit(work_type, max_attempts=1)
+
+    programs.run('printf "%05000d\\n" 7 | tr 0 x > "$RINGRIFT_WORK_PROGRESS_FILE"; sleep 600')
+
+    ended = client.work.wait(item, 60)
+    assert (ended.status, ended.progress) == ("failed", None)
+    assert "has 5002 bytes of JSON and may have 4000" in ended.error
