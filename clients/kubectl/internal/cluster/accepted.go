@@ -21,7 +21,7 @@ func (r *Resource) Refusal() string {
 	return ""
 }
 
-// IgnoresStage says whether a refused spec keeps the cluster from that stage. Before 0.5.0 it blocks lower stages too.
+// IgnoresStage says whether a refused spec keeps the cluster from that stage.
 func (r *Resource) IgnoresStage(stage int) bool {
 	accepted := r.Status.AcceptedSpec
 	return r.Refusal() != "" && (accepted == nil || stage > accepted.Stage)

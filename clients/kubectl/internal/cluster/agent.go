@@ -33,17 +33,13 @@ type Agent struct {
 // AgentStatus is an agent's /status.
 type AgentStatus struct {
 	Version       string  `json:"version"`
-	Incarnation   int64   `json:"incarnation"`
 	UptimeSeconds float64 `json:"uptime_seconds"`
-	// Time is the agent's clock when it answered; agents of the first version leave it out.
-	Time     *time.Time `json:"time"`
-	Draining bool       `json:"draining"`
-	Reads    []string   `json:"reads"`
-	// LimitedTokensDigest is empty if the agent is too old for limited tokens.
-	LimitedTokensDigest string `json:"limited_tokens_digest"`
-	// ProtectReads is nil if the agent is too old to protect reads.
-	ProtectReads *bool `json:"protect_reads"`
-	Config       struct {
+	// Time is the agent's clock when it answered.
+	Time                time.Time `json:"time"`
+	Draining            bool      `json:"draining"`
+	LimitedTokensDigest string    `json:"limited_tokens_digest"`
+	ProtectReads        bool      `json:"protect_reads"`
+	Config              struct {
 		Refused *struct {
 			Problems []string `json:"problems"`
 		} `json:"refused"`
@@ -61,13 +57,11 @@ type AgentStatus struct {
 	Incidents struct {
 		Latest []Incident `json:"latest"`
 	} `json:"incidents"`
-	Faults []Fault  `json:"faults"`
-	Peers  []Member `json:"peers"`
-	// Disk and DiskProblem are empty if the agent is older than 0.7.0.
-	Disk        *Disk  `json:"disk"`
-	DiskProblem string `json:"disk_problem"`
-	// Lead is nil if the agent is older than 0.6.0.
-	Lead *struct {
+	Faults      []Fault  `json:"faults"`
+	Peers       []Member `json:"peers"`
+	Disk        *Disk    `json:"disk"`
+	DiskProblem string   `json:"disk_problem"`
+	Lead        struct {
 		Unfenced bool `json:"unfenced"`
 	} `json:"lead"`
 }
@@ -98,7 +92,7 @@ type Raft struct {
 	Message   string `json:"message"`
 	Leader    string `json:"leader"`
 	Disk      *Disk  `json:"disk"`
-	// Links is empty if the agent does not vote, or is older than 0.4.0.
+	// Links is empty if the agent does not vote.
 	Links struct {
 		Unreached []string `json:"unreached"`
 	} `json:"links"`
@@ -167,12 +161,5 @@ func (a *Agent) State(member string) Member {
 	return Member{}
 }
 
-// ClockAhead says how far the clock of the agent's node is ahead of this machine's. Of an agent of the first version, which reads its clock once, it is
-// how far it was when the agent started.
-func (a *Agent) ClockAhead() time.Duration {
-	if a.Status.Time != nil {
-		return a.Status.Time.Sub(a.AskedAt)
-	}
-	itsNow := time.UnixMilli(a.Status.Incarnation).Add(time.Duration(a.Status.UptimeSeconds * float64(time.Second)))
-	return itsNow.Sub(a.AskedAt)
-}
+// ClockAhead says how far the clock of the agent's node is ahead of this machine's.
+func (a *Agent) ClockAhead() time.Duration { return a.Status.Time.Sub(a.AskedAt) }

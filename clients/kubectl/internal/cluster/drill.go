@@ -41,7 +41,7 @@ type Drill struct {
 	Successor         string      `json:"successor,omitempty"`
 	OperatorRestarted bool        `json:"operatorRestarted,omitempty"`
 	Times             []DrillTime `json:"times"`
-	// LeaderInterruptedSeconds is set by a rollback drill with agents of 0.6.0 or later.
+	// LeaderInterruptedSeconds is set by a rollback drill.
 	LeaderInterruptedSeconds *float64 `json:"leaderInterruptedSeconds,omitempty"`
 }
 

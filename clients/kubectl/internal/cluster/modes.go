@@ -92,9 +92,6 @@ type Suspension struct {
 	Pending *int `json:"pending,omitempty"`
 }
 
-// GuardsSuspension says whether the operator protects state and jobs while the queue is off, as it does from 0.4.0 on.
-func (r *Resource) GuardsSuspension() bool { return r.Status.Summary.Queue != "" }
-
 // BusyPod is a pod with work, as the resource's status lists it.
 type BusyPod struct {
 	Pod string `json:"pod"`

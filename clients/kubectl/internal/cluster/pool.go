@@ -32,7 +32,7 @@ type PoolStatus struct {
 	Conditions []Condition `json:"conditions"`
 }
 
-// Concern says why the pool is not known to be well. Older operators call a pool that lacks pods "not degraded".
+// Concern says why the pool is not known to be well.
 func (p Pool) Concern() (reason, message string, found bool) {
 	if len(p.Status.Conditions) == 0 {
 		return "NoStatus", "The pool has no status yet. Check the operator's log.", true

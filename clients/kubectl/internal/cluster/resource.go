@@ -1,5 +1,5 @@
 // Package cluster holds what is known of a RingRiftCluster: the resource, its pods, and what its agents say. Of their documents it has the
-// fields that are used here; what is not known is passed over, and what an older operator or agent does not send is empty.
+// fields that are used here; what is not known is passed over.
 package cluster
 
 import (
@@ -110,9 +110,6 @@ type Status struct {
 	Work struct {
 		Draining []DrainingPod `json:"draining"`
 	} `json:"work"`
-	Summary struct {
-		Queue string `json:"queue"`
-	} `json:"summary"`
 	// AgentImage applies unless the spec names an image.
 	AgentImage   string        `json:"agentImage"`
 	AcceptedSpec *AcceptedSpec `json:"acceptedSpec"`
@@ -137,25 +134,16 @@ type Rollout struct {
 	FailedGeneration *int64       `json:"failedGeneration"`
 	Failure          string       `json:"failure"`
 	Directive        string       `json:"directive"`
-	// WaitingFor has the gates that do not hold; Message says why. Empty where all do, and where the operator is of a version that does not tell.
+	// WaitingFor has the gates that do not hold; Message says why. Empty where all do.
 	WaitingFor []string `json:"waitingFor"`
-	// Passing has the gates that were checked and hold. Operators before 0.11.0 do not tell.
+	// Passing has the gates that were checked and hold. The operator of 0.10.0 does not tell.
 	Passing []string `json:"passing,omitempty"`
-	// Settling is nil outside a change of stage, and with operators before 0.7.0.
-	Settling *bool `json:"settling,omitempty"`
+	// Settling is true while the step is so young that its gates are not expected to pass yet.
+	Settling bool `json:"settling,omitempty"`
 	// FormerStages are the higher stages that the cluster may return to without soaks.
 	FormerStages []FormerStage `json:"formerStages"`
 	// Forecast is nil unless a protocol runs in the shadow.
 	Forecast *Forecast `json:"forecast"`
-}
-
-// InProgress says whether the step is so young that its gates are not expected to pass yet.
-func (r Rollout) InProgress() bool {
-	if r.Settling != nil {
-		return *r.Settling
-	}
-	// The operator of 0.6.0 says it only in words.
-	return strings.HasSuffix(r.Message, ": in progress")
 }
 
 // Forecast is what the protocols in the shadow would have done. A profile is empty if its protocol is not in the shadow.
@@ -163,7 +151,6 @@ type Forecast struct {
 	Since       time.Time       `json:"since"`
 	SwimProfile string          `json:"swimProfile"`
 	RaftProfile string          `json:"raftProfile"`
-	NotCounted  bool            `json:"notCounted"`
 	Counts      []IncidentCount `json:"counts"`
 }
 

@@ -218,8 +218,6 @@ func explainCordon(err error) error {
 	switch {
 	case !errors.As(err, &refused):
 		return err
-	case refused.Status == http.StatusNotFound || refused.Code == "UPGRADE_PENDING":
-		return problem.New(problem.Failed, "Cordons require version 0.2 or later on the agents, including all voters. Upgrade them (spec.agent.image).")
 	case refused.Code == "RAFT_DISABLED":
 		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4, and spec.consensus.mode must not be bully. kubectl ringrift status shows both.")
 	case refused.Code == "WRONG_STATE":

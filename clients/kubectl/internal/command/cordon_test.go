@@ -63,8 +63,6 @@ func TestARefusedCordonNamesAWayOut(t *testing.T) {
 		code    int
 		words   string
 	}{
-		{cluster.AgentError{Status: http.StatusNotFound, Code: "NOT_FOUND"}, problem.Failed, "version 0.2"},
-		{cluster.AgentError{Status: http.StatusServiceUnavailable, Code: "UPGRADE_PENDING"}, problem.Failed, "all voters"},
 		{cluster.AgentError{Status: http.StatusServiceUnavailable, Code: "RAFT_DISABLED"}, problem.Failed, "stage 3"},
 		{cluster.AgentError{Status: http.StatusConflict, Code: "WRONG_STATE"}, problem.Attention, "Nothing was changed"},
 	} {

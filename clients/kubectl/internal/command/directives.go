@@ -15,7 +15,7 @@ import (
 	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
-// directivePoll replaces a watch, which roles that were written for earlier releases may not allow.
+// directivePoll replaces a watch, so that the command needs no right to watch.
 const directivePoll = 250 * time.Millisecond
 
 var rolloutPath = []string{"metadata", "annotations", cluster.RolloutAnnotation}

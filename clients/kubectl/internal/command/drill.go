@@ -176,7 +176,7 @@ func (d *drillRun) awaitAnswer(ctx context.Context, server *kube.Server, r *clus
 	if err := annotateDrill(ctx, server, r, nil); err != nil {
 		return err
 	}
-	return problem.New(problem.TimedOut, "The operator did not answer within a minute, so the request was withdrawn. Drills need a running operator of version 0.4.0 or later.")
+	return problem.New(problem.TimedOut, "The operator did not answer within a minute, so the request was withdrawn. Check that the operator is running.")
 }
 
 // awaitEnd prints each time as soon as it is measured.

@@ -44,11 +44,9 @@ func readWork(ctx context.Context, agent *kube.Agent, seen *show.Snapshot) error
 		seen.Pending -= node.Held
 	}
 	var outside struct{ Workers []cluster.OutsideWorker }
-	// Agents before 0.3.0 do not have this route.
-	if agent.Read(ctx, "/members/outside", &outside) == nil {
-		seen.Outside = outside.Workers
-	}
-	return nil
+	err := agent.Read(ctx, "/members/outside", &outside)
+	seen.Outside = outside.Workers
+	return err
 }
 
 // readSuspended asks a voter the same about a queue that is off.

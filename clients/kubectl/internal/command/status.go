@@ -156,7 +156,7 @@ func states(ctx context.Context, agent *kube.Agent) map[string]string {
 	return states
 }
 
-// peers returns the names of the peers, and none if the agent is too old or does not answer.
+// peers returns the names of the peers, and none if the agent does not answer.
 func peers(ctx context.Context, agent *kube.Agent) map[string]bool {
 	var list struct {
 		Peers []cluster.Member `json:"peers"`

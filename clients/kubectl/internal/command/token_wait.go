@@ -53,16 +53,11 @@ func (a *app) agentsBehind(ctx context.Context, server *kube.Server, r *cluster.
 	}
 	agents, err := server.Ask(ctx, r, pods, func(context.Context, *kube.Agent, *cluster.Agent) error { return nil })
 	wanted := tokens.Digest(tokens.Decode(stored))
-	var behind, old []string
+	var behind []string
 	for _, agent := range agents {
-		if digest := agent.Status.LimitedTokensDigest; agent.Problem == "" && digest == "" {
-			old = append(old, agent.Member)
-		} else if digest != wanted {
+		if agent.Status.LimitedTokensDigest != wanted {
 			behind = append(behind, agent.Member)
 		}
-	}
-	if len(old) > 0 {
-		a.note("These agents are older than 0.3.0, and refuse all limited tokens: %s. Upgrade them (spec.agent.image).", strings.Join(old, ", "))
 	}
 	return behind, err
 }

@@ -123,7 +123,7 @@ func TestTheCauseComesFirstAndNoOpenPortIsBlamed(t *testing.T) {
 func TestAnAgentThatIsStillJoiningBlamesNeitherDNSNorAPort(t *testing.T) {
 	facts := healthy(t, 2)
 	isolated(&facts)
-	facts.Agents[1].Status.UptimeSeconds, facts.Agents[1].Status.Time = 1, &now
+	facts.Agents[1].Status.UptimeSeconds = 1
 	if findings := Examine(facts); !Fit(findings, 4) {
 		t.Errorf("got %+v", findings)
 	}

@@ -207,27 +207,24 @@ func (e *examination) silent() {
 	e.find(0, Good, "agents", asked, "")
 }
 
-// versions compares what agents can read, and then their versions.
+// versions passes on the operator's verdict. The operator of 0.10.0 compares no versions, so the agents' are compared here too.
 func (e *examination) versions() {
+	if c := e.resource.Condition("AgentsCurrent"); c != nil && c.Status == "False" {
+		level := Warning
+		if e.agentsAreTooOld() {
+			level = Trouble
+		}
+		e.find(0, level, "versions", strings.TrimSuffix(c.Message, "."), "")
+		return
+	}
 	if len(e.answered) == 0 {
 		return
 	}
 	versions := map[string][]string{}
-	reads := map[string]int{}
 	for _, agent := range e.answered {
 		versions[agent.Status.Version] = append(versions[agent.Status.Version], agent.Member)
-		for _, feature := range agent.Status.Reads {
-			reads[feature]++
-		}
 	}
-	var lacking []string
-	for feature, count := range reads {
-		if count < len(e.answered) {
-			lacking = append(lacking, feature)
-		}
-	}
-	slices.Sort(lacking)
-	if len(versions) == 1 && len(lacking) == 0 {
+	if len(versions) == 1 {
 		e.find(0, Good, "versions", "All agents run version "+e.answered[0].Status.Version, "")
 		return
 	}
@@ -237,10 +234,12 @@ func (e *examination) versions() {
 	}
 	slices.Sort(words)
 	sentence := "Agents run different versions: " + strings.Join(words, "; ")
-	if len(lacking) > 0 {
-		sentence += ". Some do not support " + strings.Join(lacking, ", ") + ", which is unavailable until all voters do"
-	}
 	e.find(0, Warning, "versions", sentence, "Set spec.agent.image: the operator replaces the older ones one by one.")
+}
+
+func (e *examination) agentsAreTooOld() bool {
+	c := e.resource.Condition("AgentsCurrent")
+	return c != nil && c.Reason == "TooOld"
 }
 
 // mostApart is how far a clock may be off before agents warn of it themselves.

@@ -34,9 +34,8 @@ func healthy(t *testing.T, stage int) Facts {
 		facts.Nodes[node] = Node{Zone: "zone-" + node}
 		agent := cluster.Agent{Member: member, AskedAt: now, Metrics: map[string]float64{"ringrift_process_resident_memory_bytes": 80 << 20}}
 		agent.Status.Version = "0.1.0"
-		protects := true
-		agent.Status.ProtectReads = &protects
-		agent.Status.Incarnation = now.Add(-time.Hour).UnixMilli()
+		agent.Status.ProtectReads = true
+		agent.Status.Time = now
 		agent.Status.UptimeSeconds = 3600
 		for _, other := range r.Members(nil) {
 			agent.Swim = append(agent.Swim, cluster.Member{NodeID: other, State: "ALIVE"})
@@ -104,17 +103,15 @@ func TestFindings(t *testing.T) {
 		}},
 		{"Raft's port not tried", "TCP 4321", Unknown, "not all pairs were tested", func(f *Facts) { f.Agents[0].Reach = nil }},
 		{"Raft apart", "TCP 4321", Trouble, "different Raft leaders", func(f *Facts) { f.Agents[1].Status.SwimRaft.Raft.Leader = "demo-1" }},
-		{"clock", "clocks", Trouble, "demo-1 5 min ahead", func(f *Facts) {
-			ahead := now.Add(5 * time.Minute)
-			f.Agents[1].Status.Time = &ahead
-		}},
-		{"clock at start", "clocks", Trouble, "demo-1 5 min ahead", func(f *Facts) { f.Agents[1].Status.Incarnation += 300_000 }},
+		{"clock", "clocks", Trouble, "demo-1 5 min ahead", func(f *Facts) { f.Agents[1].Status.Time = now.Add(5 * time.Minute) }},
 		{"clock now", "clocks", Trouble, "demo-1 5 min behind", func(f *Facts) { f.Agents[1].Metrics["ringrift_state_clock_ahead_seconds"] = -300 }},
 		{"an agent is silent", "agents", Trouble, "2 of 3 agents answer. it does not answer", func(f *Facts) {
 			f.Agents[1] = cluster.Agent{Member: "demo-1", Problem: "it does not answer"}
 		}},
 		{"an older agent", "versions", Warning, "0.0.9 on demo-1", func(f *Facts) { f.Agents[1].Status.Version = "0.0.9" }},
-		{"an agent that reads less", "versions", Warning, "Some do not support if_version", func(f *Facts) { f.Agents[0].Status.Reads = []string{"if_version"} }},
+		{"agents that are too old", "versions", Trouble, "the agent of 0.10.0", func(f *Facts) {
+			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "TooOld", Message: "Set the agent of 0.10.0 first."}}
+		}},
 		{"a node without disk", "nodes", Trouble, "b: DiskPressure", func(f *Facts) { f.Nodes["b"] = Node{Trouble: []string{"DiskPressure"}} }},
 		{"nodes hidden", "nodes", Unknown, "no right", func(f *Facts) { f.Nodes, f.NodesHidden = nil, "no right" }},
 		{"voters on one node", "voters", Warning, "one node, a (demo-0, demo-1)", func(f *Facts) { f.Snapshot.Pods[1].Node = "a" }},

@@ -73,19 +73,14 @@ func (e *examination) risksOfASuspension() {
 			"spec.consensus.shadow: true keeps Raft running, so that they can be replaced.")
 	} else if !r.HasVolumes() && !r.Spec.Consensus.Shadow && !storesNothing(r) {
 		fate := "If it was ever used, rolls, scale-ins and drains wait for these pods"
-		if !r.GuardsSuspension() || r.Spec.WorkloadRef != nil && r.Status.AcceptedSpec == nil {
-			fate = "A roll or drain of these pods erases it"
-		} else if r.Spec.WorkloadRef != nil {
-			fate = "The operator starts no update of them. From 0.6.0 on, it runs Raft in the shadow while the StatefulSet replaces pods. Losing most of them at once erases the state"
+		if r.Spec.WorkloadRef != nil {
+			fate = "The operator starts no update of them. It runs Raft in the shadow while the StatefulSet replaces pods. Losing most of them at once erases the state"
 		}
 		e.find(0, Warning, "voters", "They have no volumes, so their pods have the only copies of the state. "+fate+listed(r.Voters()),
 			"spec.consensus.shadow: true keeps Raft running, so that they can be replaced.")
 	}
 	if r.Spec.WorkloadRef != nil {
 		e.find(0, Warning, "workload", "Pods that its owner replaces lose their jobs, and the results that they could not report", "Do not change the StatefulSet until the queue is back.")
-	}
-	if !r.GuardsSuspension() {
-		e.find(0, Warning, "operator", "The operator is older than 0.4.0, so rolls and drains no longer wait for the jobs of members (spec.work)", "Upgrade it, or replace no pod until the queue is back.")
 	}
 }
 

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
@@ -16,17 +14,12 @@ const (
 
 // elections reports needless elections. An agent that remembers losing its leadership has survived, so it only stalled or was cut off.
 func (e *examination) elections() {
-	patient := e.resource.Spec.Consensus.Profile == patientProfile
-	if older := e.agentsBefore(version.MajorMinor(0, 5)); patient && len(older) > 0 {
-		e.find(3, Warning, "elections", "Agents before 0.5.0 run the profile patient as throttled: "+text.Names(older), "Set spec.agent.image to a newer agent.")
-		return
-	}
 	lost, member, age := e.lostLeaderships()
 	if lost == 0 || e.resource.Status.Consensus.Mode == "bully" {
 		return
 	}
 	do := "Each election restarts a lead function. To tolerate pauses of 1 s, set spec.consensus.profile: patient. Replacing a lost host then takes about 2 s longer."
-	if patient {
+	if e.resource.Spec.Consensus.Profile == patientProfile {
 		do = "The profile is patient now. If this recurs, find out why agents stall: CPU limits, busy nodes or lost packets."
 	}
 	e.find(3, Warning, "elections", fmt.Sprintf("In the last 24 hours, a leader that was still running lost its leadership %s (last: %s, %s ago)",
@@ -48,14 +41,4 @@ func (e *examination) lostLeaderships() (count int, member string, youngest time
 		}
 	}
 	return count, member, youngest
-}
-
-func (e *examination) agentsBefore(release *version.Version) []string {
-	var older []string
-	for _, agent := range e.answered {
-		if runs, err := version.ParseGeneric(agent.Status.Version); err == nil && runs.LessThan(release) {
-			older = append(older, agent.Member)
-		}
-	}
-	return older
 }

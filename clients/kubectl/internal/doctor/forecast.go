@@ -20,9 +20,6 @@ func (e *examination) forecast() {
 	if forecast == nil {
 		return
 	}
-	if forecast.NotCounted {
-		e.find(0, Warning, "forecast", "The incidents of agents before 0.4.0 are not counted", "Set spec.agent.image to a newer agent.")
-	}
 	if profile := forecast.SwimProfile; profile != "" {
 		e.predict(1, "declared-dead", "SWIM", "declared a living member dead", nextProfile("membership", swimProfiles, profile))
 		if count(forecast, "fallback").Count > 0 {
@@ -44,9 +41,7 @@ func (e *examination) predict(stage int, kind, protocol, deed, advice string) {
 	begin := fmt.Sprintf("During %s in shadow mode, %s would", text.Duration(now.Sub(forecast.Since)), protocol)
 	seen := count(forecast, kind)
 	if seen.Count == 0 {
-		if !forecast.NotCounted {
-			e.find(stage, Good, "forecast", begin+" never have "+deed, "")
-		}
+		e.find(stage, Good, "forecast", begin+" never have "+deed, "")
 		return
 	}
 	e.find(stage, Warning, "forecast", fmt.Sprintf("%s have %s %s (last: %s, %s ago)", begin, deed, howOften(seen.Count), seen.Member, text.Duration(now.Sub(seen.Time))), advice)

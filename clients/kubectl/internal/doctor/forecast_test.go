@@ -18,7 +18,6 @@ func TestTheForecastSuggestsTheNextProfileAndBlocksNothing(t *testing.T) {
 		"spec.consensus.profile: steady":                                      {RaftProfile: "default", Counts: []cluster.IncidentCount{lost}},
 		"No profile has longer timeouts":                                      {RaftProfile: "patient", Counts: []cluster.IncidentCount{lost}},
 		"Raft would never have lost its leader":                               {RaftProfile: "default"},
-		"are not counted":                                                     {RaftProfile: "default", NotCounted: true},
 	} {
 		facts := healthy(t, 0)
 		forecast.Since = now.Add(-24 * time.Hour)

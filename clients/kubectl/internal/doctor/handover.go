@@ -3,8 +3,6 @@ package doctor
 import (
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
@@ -14,18 +12,9 @@ func (e *examination) switchToRaft() {
 	if r.RunningModes().HasQueue() || !r.ModesAt(e.Stage).HasQueue() {
 		return
 	}
-	var older []string
-	for _, agent := range e.answered {
-		if agent.Status.Lead == nil {
-			older = append(older, agent.Member)
-		}
-	}
 	if leader := r.Status.Consensus.Leader; leader != "" && !r.IsVoter(leader) {
 		e.find(3, Warning, "handover", fmt.Sprintf("The leader %s cannot vote in Raft, so it will hand over once at stage 3, to one of %s", leader, text.Names(r.Voters())),
 			"A lead function then moves to that pod. To avoid this, include the leader in spec.consensus.voterNames.")
-	} else if len(older) > 0 {
-		e.find(3, Warning, "handover", "Agents before 0.6.0 elect a leader anew at stage 3, which restarts a lead function: "+text.Names(older),
-			"Set spec.agent.image to a newer agent first.")
 	}
 	e.pauses()
 }
@@ -38,21 +27,18 @@ func (e *examination) pauses() {
 	}
 	const subject = "lead functions"
 	begin := "Unfenced lead functions run or wait on " + text.Names(unfenced) + ". From stage 3 on, "
-	stops := begin + "a pause of 0.5 s can cause an election, which stops them for about 8 s"
-	switch older := e.agentsBefore(version.MajorMinor(0, 7)); {
-	case len(older) > 0:
-		e.find(3, Warning, subject, stops, "Agents tolerate it since 0.7.0. Set spec.agent.image to a newer agent than that of "+text.Names(older)+".")
-	case profile == "steady" || profile == "throttled":
-		e.find(3, Warning, subject, stops, "Set spec.consensus.profile: default, which tolerates it, or patient for outages of 1 s.")
-	default:
-		e.find(3, Good, subject, begin+"they outlast a pause of 0.5 s. Only longer outages need spec.consensus.profile: patient", "")
+	if profile == "steady" || profile == "throttled" {
+		e.find(3, Warning, subject, begin+"a pause of 0.5 s can cause an election, which stops them for about 8 s",
+			"Set spec.consensus.profile: default, which tolerates it, or patient for outages of 1 s.")
+		return
 	}
+	e.find(3, Good, subject, begin+"they outlast a pause of 0.5 s. Only longer outages need spec.consensus.profile: patient", "")
 }
 
 func (e *examination) unfencedMembers() []string {
 	var members []string
 	for _, agent := range e.answered {
-		if lead := agent.Status.Lead; lead != nil && lead.Unfenced {
+		if agent.Status.Lead.Unfenced {
 			members = append(members, agent.Member)
 		}
 	}

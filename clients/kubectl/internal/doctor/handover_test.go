@@ -15,7 +15,6 @@ func TestSaysBeforehandWhatStageThreeCostsTheLeader(t *testing.T) {
 	}{
 		{3, "bully", "demo-1", "default", `{}`, ""},
 		{4, "bully", "demo-9", "default", `{}`, "demo-9 cannot vote in Raft, so it will hand over once"},
-		{3, "bully", "demo-1", "default", `null`, "Agents before 0.6.0"},
 		{3, "bully", "demo-1", "patient", `{"unfenced": true}`, ""},
 		{2, "bully", "demo-9", "default", `{"unfenced": true}`, ""},
 		{4, "hybrid", "demo-1", "default", `{"unfenced": true}`, ""},
@@ -42,21 +41,19 @@ func TestSaysBeforehandWhatStageThreeCostsTheLeader(t *testing.T) {
 
 func TestAdvisesPatientOnlyForLongerOutages(t *testing.T) {
 	for _, c := range []struct {
-		subject, profile, version string
-		level                     Level
-		want                      string
+		subject, profile string
+		level            Level
+		want             string
 	}{
-		{"lead functions", "default", "0.7.0", Good, "Only longer outages need"},
-		{"lead functions", "default", "0.6.0", Warning, "spec.agent.image"},
-		{"lead functions", "steady", "0.7.0", Warning, "profile: default"},
-		{"forecast", "default", "0.7.0", Warning, "profile: patient"},
+		{"lead functions", "default", Good, "Only longer outages need"},
+		{"lead functions", "steady", Warning, "profile: default"},
+		{"forecast", "default", Warning, "profile: patient"},
 	} {
 		facts := healthy(t, 3)
 		r := facts.Snapshot.Resource
 		r.Status.Consensus.Mode, r.Spec.Consensus.Profile = "bully", c.profile
 		r.Status.Rollout.Forecast = &cluster.Forecast{RaftProfile: c.profile, Counts: []cluster.IncidentCount{{Kind: "leadership-lost", Count: 1}}}
 		for i := range facts.Agents {
-			facts.Agents[i].Status.Version = c.version
 			if err := json.Unmarshal([]byte(`{"unfenced": true}`), &facts.Agents[i].Status.Lead); err != nil {
 				t.Fatal(err)
 			}

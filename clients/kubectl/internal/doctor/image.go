@@ -9,6 +9,10 @@ import (
 
 // agentImage compares images and not versions, because a security update keeps the version.
 func (e *examination) agentImage() {
+	// Such agents must first get another image, which the finding on versions names.
+	if e.agentsAreTooOld() {
+		return
+	}
 	r := e.resource
 	image := cmp.Or(r.Spec.Agent.Image, r.Status.AgentImage)
 	if e.Operator == nil || e.Operator.AgentImage == "" || image == "" || image == e.Operator.AgentImage {

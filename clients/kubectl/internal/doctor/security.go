@@ -1,26 +1,18 @@
 package doctor
 
-import "strings"
+import (
+	"slices"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+)
 
 // reads warns while strangers can read the replicated state. It believes the agents, not the spec.
 func (e *examination) reads() {
 	const stage = 3
-	var open, old []string
-	for _, agent := range e.answered {
-		switch protects := agent.Status.ProtectReads; {
-		case protects == nil:
-			old = append(old, agent.Member)
-		case !*protects:
-			open = append(open, agent.Member)
-		}
-	}
 	const exposed = "Any pod in any namespace can read keys, work and backups without the credential"
 	protect := "kubectl patch rrc -n " + e.resource.Namespace + " " + e.resource.Name + ` --field-manager=on-call --type=merge -p '{"spec":{"security":{"protectReads":true}}}'`
 	switch {
-	case len(old) > 0:
-		e.find(stage, Warning, "reads", exposed+". The agents of "+strings.Join(old, ", ")+" are too old to prevent that",
-			"Set spec.agent.image to version 0.2 or later.")
-	case len(open) > 0:
+	case slices.ContainsFunc(e.answered, func(agent *cluster.Agent) bool { return !agent.Status.ProtectReads }):
 		e.find(stage, Warning, "reads", exposed, protect)
 	case len(e.answered) > 0:
 		e.find(stage, Good, "reads", "Other pods need the credential to read the replicated state", "")

@@ -10,8 +10,7 @@ import (
 
 func TestSecurityRisksWarnAndKeepNoStageFromBeingReached(t *testing.T) {
 	for words, change := range map[string]func(*Facts){
-		"Any pod in any namespace": func(f *Facts) { *f.Agents[1].Status.ProtectReads = false },
-		"demo-1 are too old":       func(f *Facts) { f.Agents[1].Status.ProtectReads = nil },
+		"Any pod in any namespace": func(f *Facts) { f.Agents[1].Status.ProtectReads = false },
 		"httpFrom": func(f *Facts) {
 			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "PortsExposed", Status: "True", Message: "Set httpFrom."}}
 		},

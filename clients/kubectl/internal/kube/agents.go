@@ -182,7 +182,7 @@ func Health(ctx context.Context, agent *Agent, answer *cluster.Agent) error {
 	return whereKnown(err)
 }
 
-// whereKnown passes over that an agent knows nothing of what it was asked for, or is of a version without that route.
+// whereKnown passes over that an agent knows nothing of what it was asked for.
 func whereKnown(err error) error {
 	var unknown *cluster.AgentError
 	if errors.As(err, &unknown) && unknown.Status == http.StatusNotFound {

@@ -84,7 +84,7 @@ func DeployedBy(r *cluster.Resource) string {
 	return ""
 }
 
-// SetByKubectl says whether the field has a manager whose fields Flux removes, as the plugin was until 0.6.0.
+// SetByKubectl says whether the field has a manager whose fields Flux removes.
 func SetByKubectl(r *cluster.Resource, path ...string) bool {
 	return KeptBy(r, path...) == "" && slices.ContainsFunc(managers(r, path), func(entry metav1.ManagedFieldsEntry) bool {
 		return strings.HasPrefix(entry.Manager, "kubectl")

@@ -35,7 +35,7 @@ func (p *Progress) Lines(r *cluster.Resource, words string, now time.Time) []str
 		p.waitingSince = now
 	}
 	isNew := slices.ContainsFunc(awaited, func(gate string) bool { return !slices.Contains(p.reported, gate) })
-	if isNew && now.Sub(p.waitingSince) >= briefWait && !r.Status.Rollout.InProgress() {
+	if isNew && now.Sub(p.waitingSince) >= briefWait && !r.Status.Rollout.Settling {
 		p.reported = append(p.reported, awaited...)
 		lines = append(lines, words)
 	}
@@ -52,10 +52,6 @@ func stepOf(r *cluster.Resource) (step string, awaited []string) {
 		return rollout.Message, nil
 	case rollout.Direction == "Up":
 		step, _, _ = strings.Cut(rollout.Message, ": ")
-		if len(rollout.WaitingFor) == 0 && rollout.PassingSince == nil {
-			// Older operators name no gates.
-			return step, []string{rollout.Message}
-		}
 	}
 	return step, rollout.WaitingFor
 }

@@ -1,12 +1,9 @@
 package show
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 )
@@ -30,23 +27,9 @@ func TestPrintsEachStepAndEachLastingProblemOnce(t *testing.T) {
 	} {
 		r := &cluster.Resource{}
 		r.Status.Rollout = cluster.Rollout{Direction: c.direction, Message: c.message, WaitingFor: strings.Fields(c.gates)}
-		if c.gates == "" {
-			r.Status.Rollout.PassingSince = &metav1.Time{}
-		}
+		r.Status.Rollout.Settling = strings.HasSuffix(c.message, "in progress")
 		if got := strings.Join(progress.Lines(r, c.message, time.Unix(c.second, 0)), "\n"); got != c.want {
 			t.Errorf("%+v: %q", c, got)
-		}
-	}
-}
-
-func TestTheFieldSettlingOutranksTheMessage(t *testing.T) {
-	for status, want := range map[string]bool{
-		`{"settling": true, "message": "step 1: other words"}`:  true,
-		`{"settling": false, "message": "a hook: in progress"}`: false,
-	} {
-		var rollout cluster.Rollout
-		if err := json.Unmarshal([]byte(status), &rollout); err != nil || rollout.InProgress() != want {
-			t.Errorf("%s: want %v, error %v", status, want, err)
 		}
 	}
 }

@@ -50,7 +50,7 @@ const walking = `{
     "conditions": [
       {"type": "Ready", "status": "True", "reason": "AllMembersReady", "message": "All 3 members are ready in stage 2."},
       {"type": "DataDurable", "status": "False", "reason": "NoStorage", "message": "spec.storage is not set."},
-      {"type": "AgentsCurrent", "status": "False", "reason": "OlderAgents", "message": "2 of 3 agents read kind 5."}]}}`
+      {"type": "AgentsCurrent", "status": "False", "reason": "OlderAgents", "message": "The agents of demo-0 run 0.10.0."}]}}`
 
 func TestStatusOfAWalk(t *testing.T) {
 	seen := Snapshot{Resource: resource(t, walking), Pods: pods("demo-0", "demo-1", "demo-2"), Now: now}
@@ -69,7 +69,7 @@ demo in namespace default: stage 2 -> 4, Canary
 │  ├─ ○ 1  SWIM, else polling  Bully
 │  └─ ○ 0  polling             Bully
 ├─ needs attention
-│  └─ AgentsCurrent (OlderAgents): 2 of 3 agents read kind 5.
+│  └─ AgentsCurrent (OlderAgents): The agents of demo-0 run 0.10.0.
 ├─ leader demo-2, epoch 7, elected by bully; Raft voters: demo-0, demo-1, demo-2
 └─ members: 3 of 3 alive
    ├─ demo-0  ready  votes  node-0

@@ -395,7 +395,7 @@ func clocks(r *cluster.Resource, now time.Time) []string {
 		clocks = append(clocks, bar("all gates passing", now.Sub(rollout.PassingSince.Time), r.Verify(now)))
 	case rollout.Direction == "Up" && rollout.StepSince != nil:
 		clocks = append(clocks, bar("this step", now.Sub(rollout.StepSince.Time), cluster.Time(r.Spec.Rollout.ProgressDeadline)))
-		if rollout.FailingSince != nil && !rollout.InProgress() {
+		if rollout.FailingSince != nil && !rollout.Settling {
 			clocks = append(clocks, "a gate has been failing for "+text.Duration(now.Sub(rollout.FailingSince.Time)))
 		}
 	}
