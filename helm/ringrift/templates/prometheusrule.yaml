@@ -33,10 +33,10 @@ spec:
             description: {{ printf "No work is assigned in %s. A majority of the members may be down or partitioned. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "no-leader") }}
         - alert: RingRiftLeaderFlaps
-          # A change of stage raises the epoch under the same leader. Operators before 0.6.0 have only the second series.
+          # A change of stage raises the epoch under the same leader, so leader_epoch would count too much.
           expr: |-
             label_join(
-              max by (namespace, name) (changes(ringrift_cluster_leader_since_epoch[15m]) or changes(ringrift_cluster_leader_epoch[15m])) > 3,
+              max by (namespace, name) (changes(ringrift_cluster_leader_since_epoch[15m])) > 3,
               "job", "/", "namespace", "name")
           labels:
             severity: warning

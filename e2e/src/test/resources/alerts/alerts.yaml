@@ -91,6 +91,7 @@ tests:
       - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="LeaderElected", pod="operator-b"}', values: '0x80'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="DataLoss", pod="operator-a"}', values: '1x80'}
       - {series: 'ringrift_cluster_leader_epoch{namespace="games", name="demo", pod="operator-a"}', values: '4+1x80'}
+      - {series: 'ringrift_cluster_leader_since_epoch{namespace="games", name="demo", pod="operator-a"}', values: '4+1x80'}
       - {series: 'ringrift_cluster_certificate_not_after_seconds{namespace="games", name="demo", pod="operator-a"}', values: '259000x80'}
       - {series: 'ringrift_cluster_agents_silent{namespace="games", name="demo", pod="operator-a"}', values: '1x80'}
       - {series: 'ringrift_cluster_disks{namespace="games", name="demo", room="short", pod="operator-a"}', values: '1x80'}
