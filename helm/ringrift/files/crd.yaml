@@ -311,8 +311,7 @@ spec:
                   fenceFloor:
                     description: "Epochs and new lock tokens continue above this number.\
                       \ Set it if a receiver has seen higher ones than the cluster\
-                      \ remembers. It has no effect while the epoch is higher, or\
-                      \ on agents before 0.7.0."
+                      \ remembers. It has no effect while the epoch is higher."
                     maximum: 4.0E15
                     minimum: 0.0
                     type: "integer"
@@ -340,8 +339,7 @@ spec:
                     description: "Raft's election timeouts: default (75-150 ms, rising\
                       \ to 1 s while heartbeats arrive late), steady (150-300 ms),\
                       \ throttled (500-1000 ms) or patient (2.2 s, so that a pause\
-                      \ of 1 s does not change the leader). Agents before 0.5.0 run\
-                      \ patient as throttled."
+                      \ of 1 s does not change the leader)."
                     enum:
                     - "default"
                     - "patient"
@@ -5132,9 +5130,6 @@ spec:
                               type: "string"
                           type: "object"
                         type: "array"
-                      notCounted:
-                        description: "True if some agents are too old to report incidents."
-                        type: "boolean"
                       raftProfile:
                         description: "Raft's profile, if Raft runs in shadow mode."
                         type: "string"

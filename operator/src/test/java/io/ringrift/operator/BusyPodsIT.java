@@ -142,14 +142,12 @@ class BusyPodsIT {
     }
 
     @Test
-    void olderAgentsAndAnUnreadableQueueAreWaitedForButLeavingRaftIsNot() {
+    void anUnreadableQueueIsWaitedForButLeavingRaftIsNot() {
         run(3, "{finishWithin: 1h}");
-        queue.mode(FakeQueue.Mode.OLDER_AGENTS);
         queue.give("w-2", "train-7");
 
         cluster.edit(NEW_TEMPLATE);
         awaitMessage("2 of 3 run the new template; w-2 may finish work item train-7");
-        awaitMessage("not all voters support cordons");
 
         queue.mode(FakeQueue.Mode.NO_QUORUM);
         queue.finish("w-2");

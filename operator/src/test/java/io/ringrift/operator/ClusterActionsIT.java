@@ -82,6 +82,22 @@ class ClusterActionsIT {
     }
 
     @Test
+    void agentsThatAreTooOldHoldTheStageAndAnImageThatSkipsARelease() {
+        run(3, "stage: 0, rollout: {soak: 0s}, agent: {image: 'ringrift/agent:old'}");
+        cluster.nodes.agents().forEach(agent -> agent.version("0.6.0"));
+        cluster.awaitCondition("AgentsCurrent", "False");
+
+        cluster.edit("{stage: 1}");
+        cluster.awaitStatus(
+                "the hold", status -> status.rollout().message().startsWith("stage 1 waits: the agents of"));
+
+        cluster.edit("{agent: {image: '" + RunningOperator.AGENT_IMAGE + "'}}");
+        cluster.awaitCondition("SpecAccepted", "False");
+        assertThat(cluster.condition("SpecAccepted").getMessage()).contains("run 0.6.0", "the agent of 0.10.0");
+        assertThat(cluster.nodes.replaced()).isEmpty();
+    }
+
+    @Test
     void aBackupIsRestoredTriedScheduledAndRemoved() {
         create("kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: backups}, spec: {" + CLAIM + "}");
         run(3, RAFT + ", backup: {schedule: '0 3 * * *', claimName: backups, restore: IfEmpty}");

@@ -190,9 +190,11 @@ class PoolsIT {
                 .isZero();
         await().atMost(PATIENCE).until(() -> pods().size() == 2);
 
-        cluster.nodes.agent(1).knowsPools(false);
-        awaitReason("fixed", "AgentsTooOld");
-        await().atMost(PATIENCE).until(() -> pods().isEmpty());
+        cluster.nodes.agent(1).version("0.6.0");
+        cluster.awaitCondition("AgentsCurrent", "False");
+        create("late", "cluster: demo, replicas: 1");
+        awaitReason("late", "AgentsTooOld");
+        assertThat(pods()).hasSize(2);
     }
 
     @Tag("long")

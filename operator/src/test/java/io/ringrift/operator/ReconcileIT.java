@@ -418,7 +418,7 @@ class ReconcileIT {
         }
     }
 
-    /** The fake agents know no ring of tokens, like those of version 0.1. */
+    /** The fake agents report no ring of tokens, so nothing waits for them. */
     @Test
     @Tag("long")
     void namesAgentsThatLeaveReadsOpenAndRevokesAnOldToken() {
@@ -433,11 +433,15 @@ class ReconcileIT {
             // Secrets are not watched, and these agents do not report a new credential.
             cluster.edit("{rollout: {soak: 1h}}");
             cluster.awaitCondition("CredentialCurrent", "False");
-            assertThat(secrets.withName("closed-token-ring").get().getData().get("token"))
+            cluster.edit("{rollout: {soak: 2h}}");
+            await().untilAsserted(() -> assertThat(secrets.withName("closed-token-ring")
+                            .get()
+                            .getData()
+                            .get("token"))
                     .isEqualTo(secrets.withName("closed-credential")
                             .get()
                             .getData()
-                            .get("token"));
+                            .get("token")));
 
             cluster.annotate("ringrift.io/revoke-old-tokens", "leaked");
             cluster.awaitCondition("CredentialCurrent", "True");

@@ -18,6 +18,7 @@ class VersionsTest {
         "helm/ringrift/Chart.yaml, 'image: ringrift/\\w+:(.*)$'",
         "clients/python/pyproject.toml, '^version = \\\"(.*)\\\"$'",
         "clients/python/src/ringrift/__init__.py, '^__version__ = \\\"(.*)\\\"$'",
+        "operator/src/main/java/io/ringrift/operator/model/Release.java, 'CURRENT = parse..([0-9.]+)'",
         "clients/python/Dockerfile, '/worker:(\\S+)'",
         "docs/start/adopt.md, '/worker:(\\S+)'",
         "samples/adopt/scheduler.yaml, '/worker:(\\S+)'",

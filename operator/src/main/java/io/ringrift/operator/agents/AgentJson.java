@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Binds the agents' JSON to records, and ignores the fields that a record does not name. */
 final class AgentJson {
-    /** A missing or null field is empty, zero or false, because older agents send less. */
+    /** A missing or null field is empty, zero or false, so that the version and health of any agent can be read. */
     static final JsonMapper LENIENT = builder()
             .defaultSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.SKIP))
             .addModule(new SimpleModule().addDeserializer(String.class, new SharedStrings()))

@@ -46,7 +46,7 @@ record AgentRequests(
     }
 
     /** See {@link AgentSync#crash}. */
-    Future<Optional<String>> crash(String member, long epoch) {
+    Future<Void> crash(String member, long epoch) {
         return withToken(member, token -> reach(member, endpoint -> client.crash(endpoint, token, epoch)));
     }
 

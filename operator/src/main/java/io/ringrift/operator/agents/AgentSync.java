@@ -235,11 +235,8 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return withLease(cluster, agents -> agents.drain(leaving));
     }
 
-    /**
-     * Has an agent crash if it leads under that epoch. The result is why it cannot, or nothing if it does. Fails with an
-     * {@link AgentException}.
-     */
-    public CompletionStage<Optional<String>> crash(ResourceID cluster, String leader, long epoch) {
+    /** Has an agent crash if it leads under that epoch. Fails with an {@link AgentException}. */
+    public CompletionStage<Void> crash(ResourceID cluster, String leader, long epoch) {
         return withLease(cluster, agents -> agents.crash(leader, epoch));
     }
 

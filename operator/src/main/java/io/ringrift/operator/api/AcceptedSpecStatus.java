@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 public record AcceptedSpecStatus(
         @JsonPropertyDescription("The target stage that is in force.")
         Integer stage,
-        // A template may contain passwords. Every released plugin removes a field of this name from support bundles.
+        // A template may contain passwords. The plugin removes a field of this name from support bundles.
         @JsonPropertyDescription(
                 "The spec as JSON, compressed with gzip, in base64. Unset if it is unknown or too large.")
         String secretData) {}

@@ -56,7 +56,7 @@ public record ConsensusSpec(
         @JsonPropertyDescription(
                 "Raft's election timeouts: default (75-150 ms, rising to 1 s while heartbeats arrive late),"
                         + " steady (150-300 ms), throttled (500-1000 ms) or patient (2.2 s, so that a pause of 1 s does"
-                        + " not change the leader). Agents before 0.5.0 run patient as throttled.")
+                        + " not change the leader).")
         @Default("default")
         RaftProfile profile,
 
@@ -75,7 +75,7 @@ public record ConsensusSpec(
 
         @JsonPropertyDescription(
                 "Epochs and new lock tokens continue above this number. Set it if a receiver has seen higher ones than"
-                        + " the cluster remembers. It has no effect while the epoch is higher, or on agents before 0.7.0.")
+                        + " the cluster remembers. It has no effect while the epoch is higher.")
         @Min(0) @Max(ConsensusSpec.MAX_FENCE_FLOOR) Long fenceFloor)
         implements ConsensusSpecBuilder.With {
     /** Agents refuse a higher one. */

@@ -18,9 +18,6 @@ public record ForecastStatus(
         @JsonPropertyDescription("Raft's profile, if Raft runs in shadow mode.")
         String raftProfile,
 
-        @JsonPropertyDescription("True if some agents are too old to report incidents.")
-        Boolean notCounted,
-
         @JsonPropertyDescription("The incidents in shadow mode, by kind.")
         List<Count> counts) {
     public ForecastStatus {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * What the operator remembers of the replicated state, so that its loss is known though every disk of its group is gone. Any component may
  * be null. Once there has been a state, an {@link #empty} record stays, so that the next group's lock tokens are higher.
  *
- * @param group the Raft group that holds it; null where the agents do not name it
+ * @param group the Raft group that holds it; null in a record from before groups had names
  * @param entries how long the group's log was at least
  * @param heldSince since when that group is known to hold anything, RFC 3339; null: none is
  * @param recoveryGeneration the one that all of this is about

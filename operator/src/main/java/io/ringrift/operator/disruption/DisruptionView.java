@@ -19,6 +19,7 @@ import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.RollMemory;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.Standings;
+import io.ringrift.operator.rollout.AgentVersions;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.suspension.StateCopies;
@@ -71,14 +72,10 @@ public record DisruptionView(
     RollView roll() {
         Optional<StatefulSet> template =
                 ownsWorkload() ? model.existing() : invited().map(set -> ForeignWorkload.withAgent(model, set));
-        return memory.appliedTo(RollView.of(
-                        model,
-                        template,
-                        pods.stream(),
-                        seen,
-                        decision.assignment().decidingStage(),
-                        pause())
-                .with()
+        RollView roll = RollView.of(
+                model, template, pods.stream(), seen, decision.assignment().decidingStage(), pause());
+        return memory.appliedTo(roll.with()
+                .electors(keepsVoters(roll) ? Set.copyOf(decision.state().voters()) : roll.electors())
                 .paused(estimated || decision.isPaused())
                 .kept(StateCopies.kept(cluster, status, seen))
                 .majorities(Majorities.of(model, decision, seen, pods, now))
@@ -86,6 +83,13 @@ public record DisruptionView(
                 .misplaced(misplaced)
                 .standings(standings)
                 .build());
+    }
+
+    /** A change of voters waits for newer agents, so the roll that brings them must not wait for that change. */
+    private boolean keepsVoters(RollView roll) {
+        return roll.raft()
+                && decision.state().move().isEmpty()
+                && new AgentVersions(seen.reports()).tooOld().isPresent();
     }
 
     Optional<StatefulSet> invited() {

@@ -108,9 +108,7 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
             return Optional.of(pod.name() + " is kept" + until
                     + ", because the queue is suspended and cannot take the result of " + work);
         }
-        boolean claims = view.queue() instanceof QueueObservation.Read && !awaitsCordon() && !isCordoned(view, pod);
-        return Optional.of(pod.name() + " may finish " + work + until
-                + (claims ? ", and still gets new work, because not all voters support cordons" : ""));
+        return Optional.of(pod.name() + " may finish " + work + until);
     }
 
     /** The Event for a pod that goes while it holds work. In a node drain it is published when the pod has gone. */

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.DrillStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.rollout.AgentVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class DrillAdmission {
     /** @param previous the latest drill of the requested kind */
     Optional<String> refusal(DrillRequest request, Optional<DrillStatus> previous) {
         return stale(request, previous)
+                .or(() -> new AgentVersions(view.seen().reports()).tooOld().map(agents -> "the " + agents))
                 .or(this::busy)
                 .or(this::unhealthy)
                 .or(() -> request.to().map(this::unfitForRollback).orElseGet(this::unfitForFailover));

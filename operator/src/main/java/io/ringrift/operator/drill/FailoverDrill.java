@@ -45,9 +45,8 @@ final class FailoverDrill {
     /** Health is checked again, because an operator may find the recorded drill much later. */
     private DrillStep awaitCrash(DrillStep step) {
         DrillStatus drill = step.drill();
-        Optional<String> refusal = view.probes().crashRefusal();
-        if (refusal.isPresent() || view.hasElapsed(CRASH_TIMEOUT, drill.since())) {
-            String why = refusal.or(view::trouble)
+        if (view.hasElapsed(CRASH_TIMEOUT, drill.since())) {
+            String why = view.trouble()
                     .orElse(view.epoch() == drill.epoch() ? "it does not answer" : "the leader changed first");
             return step.aborted("the agent of " + drill.leader() + " did not crash: " + why, now);
         }

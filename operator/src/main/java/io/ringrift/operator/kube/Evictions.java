@@ -34,8 +34,8 @@ public final class Evictions {
         return request(cluster, pod, uid, false, evicted);
     }
 
-    /** Deletes the pod, whatever budgets say, and evicts it if that is forbidden. Otherwise as {@link #evict}. */
-    public Optional<String> deleteOrEvict(ResourceID cluster, String pod, String uid, Runnable gone) {
+    /** Deletes the pod, whatever budgets say. Otherwise as {@link #evict}. */
+    public Optional<String> delete(ResourceID cluster, String pod, String uid, Runnable gone) {
         String namespace = cluster.getNamespace().orElseThrow();
         DeleteOptions options = eviction(namespace, pod, uid).getDeleteOptions();
         try {
@@ -43,9 +43,7 @@ public final class Evictions {
             gone.run();
             return Optional.empty();
         } catch (KubernetesClientException e) {
-            return e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
-                    ? evict(cluster, pod, uid, gone)
-                    : Optional.of(refusal(pod, e));
+            return Optional.of(refusal(pod, e));
         }
     }
 

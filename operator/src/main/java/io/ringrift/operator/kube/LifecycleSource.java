@@ -16,12 +16,11 @@ import java.util.concurrent.TimeUnit;
  */
 public abstract class LifecycleSource extends AbstractEventSource<RingRiftCluster, RingRiftCluster>
         implements ResourceEventAware<RingRiftCluster> {
-    private final System.Logger log;
+    private final System.Logger log = System.getLogger(getClass().getName());
     private ScheduledExecutorService thread;
 
-    protected LifecycleSource(String name, String loggerName) {
+    protected LifecycleSource(String name) {
         super(RingRiftCluster.class, name);
-        this.log = System.getLogger(loggerName);
     }
 
     @Override

@@ -11,9 +11,9 @@ import java.util.Optional;
  * What an agent says of itself that changes all the time and decides nothing: metrics show it.
  *
  * @param disk with Raft's log; empty where no Raft peer runs
- * @param state what is replicated, as applied there; empty likewise, and of agents that do not say
- * @param certificateEnds when the certificate that it uses expires; empty without TLS, and of agents that do not say
- * @param leaderless how long it has been without an acting leader in all, since it first had one; empty before 0.6.0
+ * @param state what is replicated, as applied there; empty likewise
+ * @param certificateEnds when the certificate that it uses expires; empty without TLS
+ * @param leaderless how long it has been without an acting leader in all, since it first had one
  */
 public record AgentFigures(
         Optional<Disk> disk, Optional<State> state, Optional<Instant> certificateEnds, Optional<Duration> leaderless) {

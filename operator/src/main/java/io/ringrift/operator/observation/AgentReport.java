@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import io.ringrift.operator.model.Release;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +22,11 @@ import java.util.stream.Stream;
  * @param fallbacks the protocols that were wanted and are not in use, each with its reason
  * @param viewHash equal where two agents hold the same members in the same states
  * @param view state by node id of every member that it knows, itself among them
- * @param reads what of the replicated state it reads that the first version does not, in words
- * @param knowsPools false for an agent that would count pool members towards a majority
+ * @param release empty for a build without a version
  * @param poolMembers how many live, rounded down to tens, so that not each new pod changes the report
- * @param incidents empty if the agent is too old to count them
- * @param cpuShortage empty if it has enough CPU, or is too old to say
+ * @param cpuShortage empty if it has enough CPU
  * @param security whether it protects reads, and which tokens it holds
- * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}; agents before 0.7.0 say it only while Raft runs
+ * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}
  * @param foreignDisk the other cluster whose state is on its disk, so that it runs no Raft peer
  */
 @RecordBuilder
@@ -45,8 +44,7 @@ public record AgentReport(
         List<String> fallbacks,
         String viewHash,
         Map<String, String> view,
-        Set<String> reads,
-        boolean knowsPools,
+        Optional<Release> release,
         int poolMembers,
         Optional<AgentIncidents> incidents,
         Optional<CpuShortage> cpuShortage,
@@ -59,7 +57,6 @@ public record AgentReport(
     public AgentReport {
         fallbacks = List.copyOf(fallbacks);
         view = Map.copyOf(view);
-        reads = Set.copyOf(reads);
         faults = List.copyOf(faults);
     }
 
@@ -127,13 +124,13 @@ public record AgentReport(
      * @param commitIndex to the thousand below, so that a busy log is no news with every entry; empty where there is no log
      * @param appliedIndex likewise
      * @param dataLost a majority of the group's disks is gone
-     * @param group whose log it holds; empty: it has none, or is an agent that does not name it
+     * @param group whose log it holds; empty if it has none
      * @param holdsState the replicated state holds anything
      * @param entries how long its log is, down to a power of two; 0 where there is no log
      * @param lostState the group whose state is gone with all disks, which nobody has noted yet
      * @param recovered whose log the group was founded from after a recovery, and where that ended, for a sentence
-     * @param awaitsRestore its state is new and waits for a backup; empty if the agent is too old for that
-     * @param links empty if it is not one of several voters, or is too old to say
+     * @param awaitsRestore its state is new and waits for a backup
+     * @param links empty if it is not one of several voters
      */
     @RecordBuilder
     public record RaftPeer(
@@ -150,7 +147,7 @@ public record AgentReport(
             long entries,
             Optional<String> lostState,
             Optional<String> recovered,
-            Optional<Boolean> awaitsRestore,
+            boolean awaitsRestore,
             Optional<RaftLinks> links)
             implements AgentReportRaftPeerBuilder.With {
         public RaftPeer {

@@ -6,14 +6,10 @@ import java.util.Set;
 /**
  * What an agent says about who may call it.
  *
- * @param protectsReads empty if the agent is too old to protect reads
- * @param ring empty if the agent, or its pod, is too old to have a ring of tokens
+ * @param ring empty if its pod mounts no ring of tokens
  * @param seesPoolMembers whether pool members run, which hold the token too
  */
-public record AgentSecurity(Optional<Boolean> protectsReads, Optional<Ring> ring, boolean seesPoolMembers) {
-    /** What an agent of version 0.1 says. */
-    public static final AgentSecurity UNKNOWN = new AgentSecurity(Optional.empty(), Optional.empty(), false);
-
+public record AgentSecurity(boolean protectsReads, Optional<Ring> ring, boolean seesPoolMembers) {
     /**
      * The ring of tokens that the agent has read.
      *

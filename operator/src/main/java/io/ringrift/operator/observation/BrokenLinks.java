@@ -39,16 +39,15 @@ public record BrokenLinks(List<Link> links, boolean loopback, boolean byIsolatio
      * Finds the broken links. A voter whose peer does not run is left out, because the network is not to blame for it.
      *
      * @param evidence by voter, of those that give any
-     * @param withLog the members whose peer has a log; older agents show only by this that their peer runs
      */
-    public static BrokenLinks of(Map<String, RaftLinks> evidence, Set<String> withLog) {
+    public static BrokenLinks of(Map<String, RaftLinks> evidence) {
         List<Link> broken = new ArrayList<>();
         new TreeMap<>(evidence)
                 .forEach((from, own) -> own.unreached().stream()
-                        .filter(to -> evidence.containsKey(to) || withLog.contains(to))
+                        .filter(evidence::containsKey)
                         .sorted()
-                        .forEach(to -> broken.add(new Link(
-                                from, to, evidence.getOrDefault(to, own).port()))));
+                        .forEach(to ->
+                                broken.add(new Link(from, to, evidence.get(to).port()))));
         boolean loopback = evidence.values().stream().anyMatch(RaftLinks::loopback);
         List<String> alone = evidence.keySet().stream()
                 .filter(voter -> evidence.get(voter).alone())

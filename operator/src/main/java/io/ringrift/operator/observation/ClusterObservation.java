@@ -159,19 +159,6 @@ public record ClusterObservation(
                 .orElse(0);
     }
 
-    /** What some agents read and others, of an older version, do not, in a sentence; empty: all that answer read the same. */
-    public Optional<String> notReadByAll() {
-        List<AgentReport> reports = reports();
-        Map<String, Long> readers = reports.stream()
-                .flatMap(report -> report.reads().stream())
-                .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
-        String some = readers.entrySet().stream()
-                .filter(feature -> feature.getValue() < reports.size())
-                .map(feature -> feature.getValue() + " of " + reports.size() + " agents support " + feature.getKey())
-                .collect(Collectors.joining("; "));
-        return some.isEmpty() ? Optional.empty() : Optional.of(some);
-    }
-
     /** The member that has the {@link #leadership}; empty: nobody leads, or nobody reports. */
     public Optional<String> leader() {
         return leadership().flatMap(ObservedLeadership::leader);
@@ -228,7 +215,7 @@ public record ClusterObservation(
                 .flatMap(AgentReport::raft);
     }
 
-    /** Whether Raft's leader says that nothing was ever written. An agent that names no group cannot tell. */
+    /** Whether Raft's leader says that nothing was ever written. One without a log cannot tell. */
     public boolean stateIsEmpty() {
         return raftLeader()
                 .filter(peer -> peer.group().isPresent() && !peer.holdsState())
@@ -263,15 +250,11 @@ public record ClusterObservation(
     /** Where Raft does not get through between voters whose pods stay. */
     public BrokenLinks brokenLinks() {
         Map<String, RaftLinks> evidence = new TreeMap<>();
-        Set<String> withLog = new TreeSet<>();
         for (AgentReport report : reports()) {
             Optional<AgentReport.RaftPeer> peer = report.raft().filter(any -> isPresent(report.nodeId()));
             peer.flatMap(_ -> report.links()).ifPresent(links -> evidence.put(report.nodeId(), links));
-            if (peer.filter(known -> known.appliedIndex().isPresent()).isPresent()) {
-                withLog.add(report.nodeId());
-            }
         }
-        return BrokenLinks.of(evidence, withLog);
+        return BrokenLinks.of(evidence);
     }
 
     /** The members that hear no other agent, although another one runs. */

@@ -7,7 +7,7 @@ public enum DataDirectory {
     FALLBACK,
     UNWRITABLE;
 
-    /** Agents before 0.6.0 send no word, and show the problem only when Raft starts. */
+    /** @param raftDenied Raft was denied access later, or only to its own files */
     public static DataDirectory of(String word, boolean raftDenied) {
         return switch (word) {
             case "fallback" -> FALLBACK;

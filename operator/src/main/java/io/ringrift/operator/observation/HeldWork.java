@@ -26,10 +26,4 @@ public record HeldWork(int count, String oldest, Instant since) {
     public String describe() {
         return "work item " + oldest + (count > 1 ? " and " + (count - 1) + " more" : "");
     }
-
-    /** The work of both, which belongs to the same node. */
-    public HeldWork plus(HeldWork other) {
-        HeldWork older = other.since.isBefore(since) ? other : this;
-        return new HeldWork(count + other.count, older.oldest, older.since);
-    }
 }

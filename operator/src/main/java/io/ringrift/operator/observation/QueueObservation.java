@@ -71,8 +71,7 @@ public sealed interface QueueObservation {
      * @param held by node; idle nodes are not in it
      * @param cordons how long each of the reader's own cordons still lasts, by node
      * @param cordonedByOthers nodes that have any other cordon
-     * @param prepared uids of the members' pods that the operator had asked to cordon before this was read. They may
-     *     lack the cordon all the same: older agents have none, and an empty queue gets none
+     * @param prepared uids of the members' pods that the operator had asked to cordon before this was read
      */
     record Read(
             Demand demand,

@@ -147,7 +147,7 @@ final class ObjectActor {
                 model,
                 stored,
                 GossipAnnotation.occasion(cluster, model, seen),
-                TokenHolders.of(cluster, model, seen),
+                TokenHolders.of(cluster, seen),
                 certificates,
                 now,
                 random);

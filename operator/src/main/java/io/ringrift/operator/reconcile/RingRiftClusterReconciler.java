@@ -84,6 +84,7 @@ public final class RingRiftClusterReconciler
     private final ClusterMetrics metrics;
     private final FormerClusters formerClusters;
     private final InstantSource clock;
+    private final String agentImage;
     private final BudgetGuards budgets;
     private final QueueWatcher queues;
     private final EventRecorder events;
@@ -115,6 +116,7 @@ public final class RingRiftClusterReconciler
         this.metrics = metrics;
         this.formerClusters = formerClusters;
         this.clock = clock;
+        this.agentImage = agentImage;
         this.events = new EventRecorder(client, clock, hooks::tell);
         var writer = new StatusWriter(client, ObjectApplier.FIELD_MANAGER, clock);
         this.budgets = new BudgetGuards(client);
@@ -227,7 +229,9 @@ public final class RingRiftClusterReconciler
             throws StaleException {
         Optional<StatefulSet> named = injector.workload(stored);
         AcceptedSpec accepted = AcceptedSpec.of(
-                ForeignWorkload.sized(stored, named), named.or(() -> observer.ownWorkload(stored, context)));
+                ForeignWorkload.sized(stored, named),
+                named.or(() -> observer.ownWorkload(stored, context)),
+                agentImage);
         if (accepted.spec().isEmpty()) {
             return refuse(stored, accepted.problems(), context);
         }

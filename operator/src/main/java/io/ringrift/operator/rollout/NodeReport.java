@@ -42,7 +42,7 @@ public record NodeReport(
      * @param commitIndex empty where this node holds no log
      * @param appliedIndex empty where this node holds no log
      * @param dataLost a majority of the group's disks is gone
-     * @param links empty if it is not one of several voters, or is too old to say
+     * @param links empty if it is not one of several voters
      */
     public record Raft(
             boolean available,

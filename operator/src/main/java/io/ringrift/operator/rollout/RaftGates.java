@@ -84,7 +84,7 @@ final class RaftGates {
         }
         Map<String, RaftLinks> evidence = new TreeMap<>();
         voters.forEach((node, raft) -> raft.links().ifPresent(links -> evidence.put(node, links)));
-        BrokenLinks broken = BrokenLinks.of(evidence, withLog(voters));
+        BrokenLinks broken = BrokenLinks.of(evidence);
         if (!broken.isEmpty()) {
             return Gate.fail(
                     Name.VOTERS_CAUGHT_UP,
@@ -126,12 +126,6 @@ final class RaftGates {
                 problems.add(node, "is", "are", "not participating");
             }
         });
-    }
-
-    private static Set<String> withLog(Map<String, NodeReport.Raft> voters) {
-        return voters.keySet().stream()
-                .filter(node -> voters.get(node).appliedIndex().isPresent())
-                .collect(Collectors.toSet());
     }
 
     /** A link must be known to work: a short verification could end before a broken one counts as broken. */

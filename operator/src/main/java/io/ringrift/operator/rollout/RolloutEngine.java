@@ -117,6 +117,8 @@ public final class RolloutEngine {
             state = goDown(state, target, spec.whyDown(target));
         } else if (superseded.isPresent()) {
             state = goDown(state, state.stage(), superseded.get());
+        } else if (awaitsNewerAgents(state, target)) {
+            return awaitNewerAgents(state);
         } else if (state.move().isEmpty() && state.failedGeneration().isEmpty() && voters.differ(state)) {
             if (state.pausedSince().isPresent()) {
                 return held(state, assignment(state));
@@ -212,6 +214,24 @@ public final class RolloutEngine {
                 Optional.empty());
     }
 
+    /** A step that has begun is finished, because no pod is replaced during one, and only that brings newer agents. */
+    private boolean awaitsNewerAgents(RolloutState state, int target) {
+        return spec.tooOld().isPresent()
+                && state.move().isEmpty()
+                && state.failedGeneration().isEmpty()
+                && state.pausedSince().isEmpty()
+                && (target > state.stage() || voters.differ(state));
+    }
+
+    private Decision awaitNewerAgents(RolloutState state) {
+        Assignment assignment = assignment(state);
+        Answers answers = ask(assignment);
+        String change = voters.differ(state) ? "the change of voters" : "stage " + (state.stage() + 1);
+        String message = change + " waits: the " + spec.tooOld().orElseThrow();
+        RolloutState seen = soak.follow(state, answers, transitions::add);
+        return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.empty());
+    }
+
     private Decision rest(RolloutState state) {
         Assignment assignment = assignment(state);
         Answers answers = ask(assignment);
@@ -230,7 +250,7 @@ public final class RolloutEngine {
      */
     private Decision awaitRetry(RolloutState state, Answers answers) {
         Optional<Instant> due = RetrySchedule.next(state, returns.soak(state))
-                .filter(any -> state.pausedSince().isEmpty());
+                .filter(any -> state.pausedSince().isEmpty() && spec.tooOld().isEmpty());
         boolean mayRetry = due.filter(time -> !now.isBefore(time)).isPresent() && answers.passing();
         int next = state.stage() + 1;
         if (mayRetry && voters.differ(state)) {
@@ -310,7 +330,8 @@ public final class RolloutEngine {
     // ---------------------------------------------------------------- the start of a new cluster
 
     /** Follows every edit of the stage for as long as the start lasts. */
-    private Decision start(RolloutState before, int target) {
+    private Decision start(RolloutState before, int wanted) {
+        int target = spec.tooOld().isPresent() && before.heading() > 0 ? Math.min(wanted, before.heading()) : wanted;
         Optional<Gate> obstacle = target > before.heading()
                 ? startup.premature(target, before.voters()).or(() -> withheld(before))
                 : Optional.empty();
@@ -448,7 +469,6 @@ public final class RolloutEngine {
                 && spec.nodes().containsAll(move.voters());
     }
 
-    /** The plugin of 0.6.0 looks for the words "in progress". */
     private String describeCalmly(Move move, Answers answers, Duration verify) {
         return isSettling(move) ? ascent.describe(move) + ": in progress" : describe(move, answers, verify);
     }

@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param drill a drill has set the target stage, not the spec
  * @param shortOfCpu an agent reports that its CPU limit holds it back
  * @param copies the members whose disks hold the suspended state; empty without a suspension
+ * @param tooOld see {@link AgentVersions#tooOld}
  */
 @RecordBuilder
 public record RolloutRequest(
@@ -58,7 +59,8 @@ public record RolloutRequest(
         Duration returnWithin,
         boolean drill,
         boolean shortOfCpu,
-        List<String> copies) {
+        List<String> copies,
+        Optional<String> tooOld) {
     /** An agent that gets no UDP reports it after 5 s. */
     private static final Duration BRIEF_VERIFY = Duration.ofSeconds(10);
 

@@ -1,13 +1,11 @@
 package io.ringrift.operator.secrets;
 
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentSecurity;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,17 +16,13 @@ import java.util.Set;
  * What a rotation of the credential has to consider.
  *
  * @param rings what each agent with a ring reports, by pod
- * @param ringless when each pod whose agent has no ring was created
  * @param silent pods whose agent has run and does not answer. A pod that has yet to start mounts the newest ring
- * @param hasWorkload whether containers beside the agent may hold a token
  * @param hasPoolMembers whether pool members run. The operator does not ask their agents
  * @param revocation the value of {@link #REVOKE}
  */
 public record TokenHolders(
         Map<String, AgentSecurity.Ring> rings,
-        Map<String, Instant> ringless,
         Set<String> silent,
-        boolean hasWorkload,
         boolean hasPoolMembers,
         Optional<String> revocation) {
 
@@ -36,35 +30,27 @@ public record TokenHolders(
     public static final String REVOKE = Labels.PREFIX + "revoke-old-tokens";
 
     /** A cluster without pods. */
-    public static final TokenHolders NONE =
-            new TokenHolders(Map.of(), Map.of(), Set.of(), false, false, Optional.empty());
+    public static final TokenHolders NONE = new TokenHolders(Map.of(), Set.of(), false, Optional.empty());
 
     public TokenHolders {
         rings = Map.copyOf(rings);
-        ringless = Map.copyOf(ringless);
         silent = Set.copyOf(silent);
     }
 
-    public static TokenHolders of(RingRiftCluster cluster, ClusterModel model, ClusterObservation seen) {
+    public static TokenHolders of(RingRiftCluster cluster, ClusterObservation seen) {
         Map<String, AgentSecurity.Ring> rings = new HashMap<>();
-        Map<String, Instant> ringless = new HashMap<>();
         Set<String> silent = new HashSet<>();
         for (PodObservation pod : seen.pods().values()) {
             Optional<AgentSecurity> security = seen.report(pod.name()).map(AgentReport::security);
             if (security.isPresent()) {
-                security.get()
-                        .ring()
-                        .ifPresentOrElse(
-                                ring -> rings.put(pod.name(), ring), () -> ringless.put(pod.name(), pod.created()));
+                security.get().ring().ifPresent(ring -> rings.put(pod.name(), ring));
             } else if (pod.agentRan()) {
                 silent.add(pod.name());
             }
         }
         return new TokenHolders(
                 rings,
-                ringless,
                 silent,
-                model.spec().template() != null || model.spec().workloadRef() != null,
                 seen.members().stream()
                         .flatMap(member -> seen.report(member).stream())
                         .anyMatch(report -> report.security().seesPoolMembers()),

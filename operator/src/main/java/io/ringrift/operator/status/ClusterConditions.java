@@ -13,6 +13,7 @@ import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.rollout.AgentVersions;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Instant;
@@ -37,7 +38,6 @@ final class ClusterConditions {
     static final String DATA_DURABLE = "DataDurable";
     static final String OBJECTS_APPLIED = "ObjectsApplied";
     static final String VOTERS_SPREAD = "VotersSpread";
-    static final String AGENTS_CURRENT = "AgentsCurrent";
 
     static final String SCALED_TO_ZERO = "ScaledToZero";
 
@@ -179,7 +179,7 @@ final class ClusterConditions {
                                     .map(advice -> " " + advice)
                                     .orElse("")));
         }
-        if (seen.raftLeader().flatMap(AgentReport.RaftPeer::awaitsRestore).orElse(false)) {
+        if (seen.raftLeader().filter(AgentReport.RaftPeer::awaitsRestore).isPresent()) {
             pending.add(
                     new Reason("Restoring", "The replicated state waits for a backup; see the condition BackedUp."));
         }
@@ -283,16 +283,7 @@ final class ClusterConditions {
             votersSpread();
             VotersCondition.put(conditions, seen);
         }
-        seen.notReadByAll()
-                .ifPresentOrElse(
-                        words -> conditions.put(
-                                AGENTS_CURRENT,
-                                false,
-                                "OlderAgents",
-                                words + ". Until all do, the API answers 503 UPGRADE_PENDING to"
-                                        + " requests that need it."),
-                        () -> conditions.put(
-                                AGENTS_CURRENT, true, "NoneOlder", "No version skew detected between the agents."));
+        agentsCurrent();
         refusals()
                 .ifPresentOrElse(
                         words -> conditions.put(CONFIG_ACCEPTED, false, "Refused", words),
@@ -309,6 +300,22 @@ final class ClusterConditions {
             podsUpdated();
         }
         DurabilityCondition.put(conditions, facts.cluster(), seen, facts.workload());
+    }
+
+    /** The verdict outlasts a silence of the agents, because it guards the next edit of the image. */
+    private void agentsCurrent() {
+        String type = AgentVersions.CONDITION;
+        if (seen.reports().isEmpty()) {
+            conditions.put(type, null, "NoAnswer", "No agent has answered yet.");
+            conditions.keep(type);
+            return;
+        }
+        new AgentVersions(seen.reports())
+                .skew()
+                .ifPresentOrElse(
+                        skew -> conditions.put(type, false, skew.reason(), skew.message()),
+                        () -> conditions.put(
+                                type, true, "NoneOlder", "No agent reports another version than the operator's."));
     }
 
     /** Alerts and the plugin take False for a failure. */

@@ -34,7 +34,7 @@ final class ForeignDisks {
             return "That is this cluster: remove spec.takeOverDisksOf.";
         }
         return owner.equals(cluster.getSpec().takeOverDisksOf())
-                ? "New pods take them over. If this persists, set spec.agent.image to version 0.2.0 or later."
+                ? "New pods take them over."
                 : "To continue with that state, set spec.takeOverDisksOf: " + owner + ". To start empty, delete "
                         + (cluster.getSpec().stateVolume().isPresent()
                                 ? DurabilityCondition.place(cluster) + ", and then these pods."

@@ -172,7 +172,7 @@ public record Health(State state, String reason, String message, State column) {
                 .withRollout(state.word);
     }
 
-    /** Neither is ever False, because released plugins show every unknown condition that is False as a problem. */
+    /** Neither is ever False, because the plugin shows a condition that is False as a problem. */
     private List<Condition> addTo(List<Condition> others, Conditions added) {
         switch (state) {
             case FAILED -> added.put(STALLED, true, reason, message);

@@ -34,19 +34,31 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
             ConsensusMode.HYBRID,
             ConsensusMode.RAFT);
 
-    /** @param workload the members' StatefulSet; without it nothing is estimated */
-    public static AcceptedSpec of(RingRiftCluster stored, Optional<StatefulSet> workload) {
+    /** Judges the resource alone, and estimates nothing. */
+    public static AcceptedSpec of(RingRiftCluster stored) {
+        return of(stored, Optional.empty(), "");
+    }
+
+    /**
+     * @param workload the members' StatefulSet; without it nothing is estimated
+     * @param defaultImage the agent that comes with this operator
+     */
+    public static AcceptedSpec of(RingRiftCluster stored, Optional<StatefulSet> workload, String defaultImage) {
         RingRiftClusterSpec edited = stored.getSpec();
+        RingRiftClusterStatus status = stored.knownStatus();
         List<String> problems = edited == null
                 ? List.of("spec cannot be read by this operator: it was stored under another version of the CRD")
                 : Stream.concat(
                                 SpecValidator.problems(stored).stream(),
-                                workload.flatMap(set -> StateVolumeValidator.problem(edited, set)).stream())
+                                workload.stream()
+                                        .flatMap(set -> Stream.concat(
+                                                StateVolumeValidator.problem(edited, set).stream(),
+                                                AgentImageValidator.problem(edited, status, set, defaultImage)
+                                                        .stream())))
                         .toList();
         if (problems.isEmpty()) {
             return new AcceptedSpec(Optional.of(edited), problems, false);
         }
-        RingRiftClusterStatus status = stored.knownStatus();
         Optional<RingRiftClusterSpec> recorded = Optional.ofNullable(status.acceptedSpec())
                 .map(AcceptedSpecStatus::secretData)
                 .flatMap(SpecCodec::decode);

@@ -46,10 +46,6 @@ public final class AgentContainer {
      */
     private static final int UNHURRIED = 20;
 
-    /** Only some images of version 0.1 have this cache. A template keeps the variable until its image changes. */
-    private static final EnvVar FORMER_JAVA_OPTIONS =
-            value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m");
-
     private AgentContainer() {}
 
     /** @param pod the workload's pod that it is for */
@@ -105,9 +101,6 @@ public final class AgentContainer {
         }
         if (model.spec().security().tls()) {
             environment.add(value("RINGRIFT_TLS_DIR", AgentVolumes.TLS_PATH));
-            unchangedAgent(model)
-                    .filter(agent -> agent.getEnv().contains(FORMER_JAVA_OPTIONS))
-                    .ifPresent(agent -> environment.add(FORMER_JAVA_OPTIONS));
         }
         // The only variable that wins over the flags of the image.
         AgentMemory.heapOption(model.spec().agent()).ifPresent(heap -> environment.add(value("_JAVA_OPTIONS", heap)));
@@ -162,19 +155,9 @@ public final class AgentContainer {
         if (wanted != null) {
             return ServerDefaults.in(wanted);
         }
-        // Images of version 0.1 need less, and a larger request might keep a replaced pod from fitting its node or
-        // quota.
-        ResourceRequirements former = defaults("96Mi");
-        boolean keepsFormer = unchangedAgent(model)
-                .filter(agent -> former.equals(agent.getResources()))
-                .isPresent();
-        return keepsFormer ? former : defaults("144Mi");
-    }
-
-    private static ResourceRequirements defaults(String memoryRequest) {
         return new ResourceRequirementsBuilder()
                 .addToRequests("cpu", new Quantity("100m"))
-                .addToRequests("memory", new Quantity(memoryRequest))
+                .addToRequests("memory", new Quantity("144Mi"))
                 .addToLimits("memory", new Quantity("256Mi"))
                 .build();
     }

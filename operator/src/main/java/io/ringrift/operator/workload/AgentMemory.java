@@ -59,8 +59,7 @@ public final class AgentMemory {
         if (heap <= USUAL / 2) {
             return Optional.of("-Xmx" + heap + "m");
         }
-        // In the young generation of version 0.1's image, a request's half megabyte does not fit, and what was only
-        // read would fill the heap.
+        // A request's half megabyte must fit the young generation, or what was only read would fill the heap.
         // G1 prefers the image's NewRatio to a MaxNewSize from the environment, unless -Xmn has set a minimum. It would
         // then warn that it ignores NewRatio.
         String flags = heap < LARGE

@@ -27,7 +27,7 @@ class QueueDocumentsTest {
                   {"node_id": "b", "cordons": [{"owner": "user", "expires_in_seconds": null}], "held": 0, "held_seconds": null, "work": []}]}""");
         var held = new HeldWork(2, "x", NOW.minusSeconds(60));
 
-        assertThat(QueueDocuments.overview(answer, NOW).nodes())
+        assertThat(QueueDocuments.overview(answer, NOW))
                 .containsExactly(
                         new QueueDocuments.Node("a", Optional.of(held), Map.of()),
                         new QueueDocuments.Node("b", Optional.empty(), Map.of("user", Double.POSITIVE_INFINITY)));
@@ -48,8 +48,7 @@ class QueueDocumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"", "null", "{\"unfinished\": 0}", "{\"nodes\": []}", "{\"nodes\": [{}], \"unfinished\": 0}"})
+    @ValueSource(strings = {"", "null", "{\"unfinished\": 0}", "{\"nodes\": [{}], \"unfinished\": 0}"})
     void anIncompleteAnswerIsNotAnIdleQueue(String body) {
         assertThatThrownBy(() -> QueueDocuments.overview(ok(body), NOW)).hasMessage("its answer cannot be read");
     }
@@ -57,7 +56,7 @@ class QueueDocumentsTest {
     @Test
     void anErrorIsNamedByItsCode() {
         var answer = new AgentClient.Answer(503, "{\"code\": \"NO_QUORUM\", \"error\": \"secret\"}");
-        assertThatThrownBy(() -> QueueDocuments.page(answer)).hasMessage("it answered 503 NO_QUORUM");
+        assertThatThrownBy(() -> QueueDocuments.overview(answer, NOW)).hasMessage("it answered 503 NO_QUORUM");
     }
 
     private static AgentClient.Answer ok(String body) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReport;
-import io.ringrift.operator.observation.AgentSecurity;
 import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.observation.RaftLinks;
@@ -75,24 +74,11 @@ class StatusDocumentTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {"an entry of kind 10, which a newer agent wrote.", "a snapshot of version 5, and 4 is known"})
-    void anAgentThatIsTooOldForItsStateIsNamedWithTheWayOut(String message) {
-        AgentReport report = report("""
-                {"node_id": "a", "version": "0.3.0", "swim_raft": {"raft": {"enabled": true, "message": "%s"}}}""".formatted(message));
-        assertThat(report.raft().orElseThrow().message().orElseThrow()).contains("version 0.3.0", "spec.agent.image");
-    }
-
     @Test
-    void codesDecideAndOnlyAnAgentWithoutThemIsJudgedByItsSentence() {
+    void codesDecideAndNoSentenceDoes() {
         String status = """
                 {"node_id": "a", "swim_raft": {"raft": {"enabled": true, "message": "%s" %s}}}""";
         String sentence = "holds the state of cluster old/demo, and /var/lib/ringrift/raft: Permission denied";
-        AgentReport released = report(status.formatted(sentence, ""));
-        assertThat(released.foreignDisk()).contains("old/demo");
-        assertThat(released.dataDirectory()).isEqualTo(DataDirectory.UNWRITABLE);
-
         AgentReport current = report(status.formatted(sentence, ", \"problem\": null"));
         assertThat(current.foreignDisk()).isEmpty();
         assertThat(current.dataDirectory()).isEqualTo(DataDirectory.WRITABLE);
@@ -113,13 +99,11 @@ class StatusDocumentTest {
     @Test
     void reportsShareTheirStrings() {
         String status = """
-                {"node_id": "a", "reads": ["x"], "leader": {"id": "b"}, "peers": [null, {"node_id": "b", "state": "LEFT"}]}""";
+                {"node_id": "a",  "leader": {"id": "b"}, "peers": [null, {"node_id": "b", "state": "LEFT"}]}""";
         AgentReport one = report(status);
         AgentReport other = report(status);
         assertThat(one.leader().orElseThrow()).isSameAs(other.leader().orElseThrow());
         assertThat(one.view().get("b")).isSameAs(other.view().get("b"));
-        assertThat(one.reads().iterator().next())
-                .isSameAs(other.reads().iterator().next());
     }
 
     @Test
@@ -160,17 +144,10 @@ class StatusDocumentTest {
                         8192,
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty(),
+                        false,
                         Optional.of(new RaftLinks(4321, Set.of(), Set.of("demo-0")))));
         assertThat(report.viewHash()).isEqualTo("abc");
         assertThat(report.view()).isEqualTo(Map.of("demo-0", "ALIVE", "demo-1", "ALIVE", "demo-2", "SUSPECTED"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"ringrift_state_bytes 0.0, false", "ringrift_state_bytes 0, false", "ringrift_state_bytes 1.2E7, true"})
-    void metricsTellWhetherThereIsReplicatedState(String line, boolean holds) {
-        String metrics = "# TYPE ringrift_state_bytes gauge\n" + line + "\nringrift_state_jobs 7.0\n";
-        assertThat(StatusDocument.holdsState(metrics)).isEqualTo(holds);
     }
 
     @Test
@@ -224,8 +201,8 @@ class StatusDocumentTest {
     void whatIsMissingIsUnknown() {
         AgentReport report = report("{\"node_id\": \"demo-1\"}");
         assertThat(report.generation()).isEmpty();
-        assertThat(report.knowsPools()).isFalse();
-        assertThat(report.security()).isEqualTo(AgentSecurity.UNKNOWN);
+        assertThat(report.release()).isEmpty();
+        assertThat(report.security().protectsReads()).isFalse();
         assertThat(report.leader()).isEmpty();
         assertThat(report.refused()).isEmpty();
         assertThat(report.view()).containsExactly(Map.entry("demo-1", "ALIVE"));

@@ -41,7 +41,7 @@ class BackupPlannerTest {
     private ClusterModel model = model("backups", "IfEmpty");
     private RingRiftClusterStatus recorded = RingRiftClusterStatus.UNKNOWN.withStage(4);
     private Optional<BackupObstacle> obstacle = Optional.empty();
-    private Optional<Boolean> awaitsRestore = Optional.of(false);
+    private boolean awaitsRestore = false;
 
     private static ClusterModel model(String claim, String restore) {
         return Clusters.model(
@@ -99,12 +99,12 @@ class BackupPlannerTest {
 
     @Test
     void aRestoreJobStaysUntilItsResultIsRecorded() {
-        awaitsRestore = Optional.of(true);
+        awaitsRestore = true;
         assertThat(planner().jobToCreate()).contains(DesiredBackupJobs.restoreJob(model));
         assertThat(planner().cronJob().getSpec().getSuspend()).isTrue();
 
         run("demo-restore", 1, COMPLETE, exited(0, "Restored a."));
-        awaitsRestore = Optional.of(false);
+        awaitsRestore = false;
         assertThat(planner().jobsToDelete()).isEmpty();
         assertThat(planner().status().lastRestoreResult()).isEqualTo("Restored a.");
 
@@ -115,7 +115,7 @@ class BackupPlannerTest {
 
     @Test
     void aMissingClaimIsNamedAndACorrectedOneReplacesTheJob() {
-        awaitsRestore = Optional.of(true);
+        awaitsRestore = true;
         run("demo-restore", 3, RUNNING, "{conditions: [{type: PodScheduled, message: claim not found}]}");
         assertThat(planner().report().problem().orElseThrow()).contains("claim not found", "Never");
         assertThat(planner().jobsToDelete()).isEmpty();
@@ -137,7 +137,7 @@ class BackupPlannerTest {
         assertThat(planner().jobToCreate()).isEmpty();
 
         jobs.clear();
-        run("failed", 1, FAILED, exited(1, "https://demo does not answer (timed out)"));
+        run("failed", 1, FAILED, exited(1, "https://demo does not answer (timed out) [code=unreachable]"));
         assertThat(planner().jobToCreate()).isEmpty();
         assertThat(planner().jobsToDelete()).isEmpty();
         assertThat(planner().report().message()).contains("NetworkPolicy", "ringrift.io/backups-of");
@@ -238,12 +238,6 @@ class BackupPlannerTest {
         assertThat(planner().report().good()).isEmpty();
         jobs.clear();
         assertThat(planner().jobToCreate()).isEmpty();
-    }
-
-    @Test
-    void olderAgentsAreNamed() {
-        awaitsRestore = Optional.empty();
-        assertThat(planner().report().problem().orElseThrow()).contains("spec.agent.image");
     }
 
     @Test

@@ -202,20 +202,6 @@ class DrainPlannerTest {
     }
 
     @Test
-    void olderAgentsAreWaitedForWithoutCordons() {
-        cluster.oldAgents = true;
-        cluster.give("w-4", "train-7", 200);
-        cluster.editTemplate();
-
-        cluster.run(120);
-        assertThat(waitsFor()).contains("train-7", "not all voters support cordons");
-
-        cluster.run(120);
-        assertThat(cluster.isDone()).isTrue();
-        assertThat(cluster.interrupted).isEmpty();
-    }
-
-    @Test
     void aStalledRollGivesItsIdlePodsBack() {
         cluster.brokenTemplate = true;
         cluster.editTemplate();

@@ -56,7 +56,6 @@ final class SimulatedWorkers {
     Optional<String> unreadable = Optional.empty();
     boolean raft = true;
     boolean durable = true;
-    boolean oldAgents;
     boolean stalled;
     boolean brokenTemplate;
     boolean operatorRuns = true;
@@ -235,7 +234,7 @@ final class SimulatedWorkers {
             seen = new QueueObservation.Unreadable(unreadable.get());
             return;
         }
-        cordons = oldAgents ? Map.of() : plan.cordons();
+        cordons = plan.cordons();
         cordonsEnd = now.plusSeconds(120);
         Map<String, HeldWork> work = new HashMap<>();
         pods.forEach((name, pod) -> pod.work.ifPresent(item -> work.put(name, item)));

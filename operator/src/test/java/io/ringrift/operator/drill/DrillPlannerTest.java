@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.ringrift.operator.api.DrillStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.model.Clusters;
+import io.ringrift.operator.model.Release;
 import io.ringrift.operator.rollout.HookVerdict;
 import java.time.Duration;
 import java.util.List;
@@ -153,14 +154,6 @@ class DrillPlannerTest {
         assertThat(demo.crashes).isEmpty();
     }
 
-    @Test
-    void anOlderAgentEndsIt() {
-        demo.agentsTooOld = true;
-        demo.request("failover");
-        demo.pass(2);
-        assertThat(demo.drills().failover().phase()).isEqualTo("Aborted");
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {stage: 0, replicas: 3}                           | rollback to=0 | no stage below 0
@@ -185,6 +178,13 @@ class DrillPlannerTest {
         demo.pass(10);
         assertThat(demo.drills().refusal()).contains("not healthy", "demo-2");
         assertThat(demo.drills().rollback()).isNull();
+    }
+
+    @Test
+    void agentsThatAreTooOldAreNotDrilled() {
+        demo.release = new Release(0, 6, 0);
+        demo.request("rollback to=0");
+        assertThat(demo.drills().refusal()).contains("0.6.0", "spec.agent.image");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
+import io.ringrift.operator.model.Release;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -37,6 +38,7 @@ final class DrilledCluster {
     final RingRiftCluster cluster;
     final List<String> events = new ArrayList<>();
     final List<String> crashes = new ArrayList<>();
+    Release release = Release.CURRENT;
     final Set<String> down = new HashSet<>();
     final Map<String, Integer> restarts = new HashMap<>();
     List<String> fallbacks = List.of();
@@ -44,7 +46,6 @@ final class DrilledCluster {
     ProbeResults probes = ProbeResults.NONE;
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     DrillPlan plan;
-    boolean agentsTooOld;
     private String leader = "demo-0";
     private long epoch = 7;
     private boolean complete = true;
@@ -126,10 +127,6 @@ final class DrilledCluster {
     }
 
     private void crash() {
-        if (agentsTooOld) {
-            probes = probes.withCrashRefusal(Optional.of("it is too old"));
-            return;
-        }
         crashes.add(leader);
         down.add(leader);
         restarts.merge(leader, 1, Integer::sum);
@@ -161,6 +158,7 @@ final class DrilledCluster {
                 .withAppliedIndex(OptionalLong.of(0));
         return Reports.healthy(member, running.generationOf(member), leader, epoch)
                 .with()
+                .release(Optional.of(release))
                 .modes(new AgentReport.AgentModes(
                         modes.swimEnabled(),
                         modes.membership().token(),

@@ -28,8 +28,11 @@ class BrokenLinksTest {
 
     @Test
     void onLoopbackTheNetworkIsNotBlamed() {
-        var broken =
-                BrokenLinks.of(Map.of("a", new RaftLinks(4321, Set.of(), Set.of("b")).overLoopback()), Set.of("b"));
+        var broken = BrokenLinks.of(Map.of(
+                "a",
+                new RaftLinks(4321, Set.of(), Set.of("b")).overLoopback(),
+                "b",
+                new RaftLinks(4321, Set.of("a"), Set.of())));
 
         assertThat(broken.describe() + ". " + broken.remedy())
                 .contains("too busy", "from a to b", "CPU")
@@ -44,9 +47,8 @@ class BrokenLinksTest {
     }
 
     @Test
-    void aVoterThatIsDownIsNoBrokenLinkButAnOlderAgentThatRunsIs() {
-        Map<String, RaftLinks> evidence = Map.of("a", new RaftLinks(4321, Set.of(), Set.of("down", "older")));
-        assertThat(BrokenLinks.of(evidence, Set.of("a", "older")).links())
-                .containsExactly(new BrokenLinks.Link("a", "older", 4321));
+    void aVoterThatIsDownIsNoBrokenLink() {
+        Map<String, RaftLinks> evidence = Map.of("a", new RaftLinks(4321, Set.of(), Set.of("down")));
+        assertThat(BrokenLinks.of(evidence).links()).isEmpty();
     }
 }

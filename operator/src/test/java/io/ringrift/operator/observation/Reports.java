@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import io.ringrift.operator.model.Release;
 import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import java.time.Instant;
@@ -41,12 +42,11 @@ public final class Reports {
                 List.of(),
                 "v",
                 view,
-                Set.of(),
-                true,
+                Optional.of(Release.CURRENT),
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                AgentSecurity.UNKNOWN,
+                new AgentSecurity(true, Optional.empty(), false),
                 List.of(),
                 DataDirectory.WRITABLE,
                 Optional.empty(),
@@ -82,7 +82,7 @@ public final class Reports {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.empty());
     }
 

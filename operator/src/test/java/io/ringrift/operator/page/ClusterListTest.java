@@ -18,7 +18,6 @@ import io.ringrift.operator.runtime.PageAccess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the page reads, as page/src/operator.js expects it. */
@@ -80,7 +79,6 @@ class ClusterListTest {
                 .nodeId(node)
                 .view(view)
                 .fallbacks(List.of())
-                .reads(Set.of())
                 .build());
     }
 

@@ -108,7 +108,7 @@ class RollViewTest {
         RaftPeer empty = unnamed.withGroup(Optional.of("1-0000000a"));
         assertThat(led(empty)).isFalse();
         assertThat(led(empty.withHoldsState(true))).isTrue();
-        assertThat(led(unnamed)).as("an older agent does not say").isTrue();
+        assertThat(led(unnamed)).as("a peer without a log cannot tell").isTrue();
     }
 
     private static boolean led(RaftPeer leader) {

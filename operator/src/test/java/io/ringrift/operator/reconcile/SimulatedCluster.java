@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.model.Release;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
@@ -33,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What an operator acts on: a StatefulSet's pods, their agents, Raft's logs and running jobs. */
@@ -96,6 +98,9 @@ final class SimulatedCluster {
     record Job(String id, Instant since, Instant ends) {}
 
     record Running(long generation, Modes modes, List<String> voters) {}
+
+    /** The version that the agent of an image reports. */
+    Function<String, Optional<Release>> releases = any -> Optional.of(Release.CURRENT);
 
     SimulatedCluster(boolean volumes) {
         this.volumes = volumes;
@@ -415,6 +420,7 @@ final class SimulatedCluster {
                         modes.membership().token(),
                         modes.raftEnabled(),
                         modes.consensus().token()))
+                .release(releases.apply(agent(pods.get(member)).getImage()))
                 .source(Optional.of(byRaft ? "raft" : "bully"))
                 .raft(Optional.of(peer(member)).filter(any -> modes.raftEnabled()))
                 .build());

@@ -282,7 +282,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         if (acceptsAnyImage) {
             validated.setStatus(status().withAgentImage(null));
         }
-        AcceptedSpec accepted = AcceptedSpec.of(validated, adopted.or(() -> world.workload));
+        AcceptedSpec accepted = AcceptedSpec.of(validated, adopted.or(() -> world.workload), Clusters.IMAGE);
         RingRiftCluster inForce = cluster.withSpec(accepted.spec().orElseThrow());
         ClusterModel model = ClusterModel.of(inForce, Clusters.IMAGE)
                 .withMembers(ScaleIn.members(inForce))

@@ -6,7 +6,6 @@ import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.validation.AcceptedSpec;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +48,7 @@ class StateWithoutVolumesTest {
 
         assertThat(operator.world.images()).isEqualTo(images);
         assertThat(operator.status().stage()).isEqualTo(stage);
-        assertThat(AcceptedSpec.of(operator.cluster, Optional.empty()).problems())
+        assertThat(AcceptedSpec.of(operator.cluster).problems())
                 .singleElement()
                 .asString()
                 .contains(volumeField, "spec.ephemeralState");

@@ -110,7 +110,9 @@ class GatesTest {
                 Name.VOTERS_CAUGHT_UP,
                 Verdict.FAIL,
                 "Raft traffic is blocked on TCP 4321 from b to a",
-                raft("b", linked(Set.of(), Set.of("a"))));
+                report -> raft("a", linked(Set.of("b"), Set.of()))
+                        .andThen(raft("b", linked(Set.of(), Set.of("a"))))
+                        .apply(report));
         // A voter whose pod is being replaced must not restart a soak.
         expect(Name.VOTERS_CAUGHT_UP, Verdict.PASS, "", raft("b", linked(Set.of("a"), Set.of("gone"))));
     }
@@ -207,7 +209,8 @@ class GatesTest {
                 Duration.ZERO,
                 false,
                 false,
-                List.of());
+                List.of(),
+                Optional.empty());
         return new Gates(Assignment.everybody(setting, 7), spec, reports).ask();
     }
 

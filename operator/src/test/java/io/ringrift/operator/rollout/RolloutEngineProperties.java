@@ -307,7 +307,8 @@ class RolloutEngineProperties {
                     returnWithin,
                     false,
                     false,
-                    List.of());
+                    List.of(),
+                    Optional.empty());
         }
     }
 }

@@ -32,6 +32,7 @@ final class Script {
     boolean neverRan;
     boolean foreignWorkload;
     boolean shortOfCpu;
+    Optional<String> tooOld = Optional.empty();
     Duration soak = Duration.ZERO;
     Duration returnWithin = Duration.ofDays(7);
     boolean automaticRollback = true;
@@ -70,7 +71,8 @@ final class Script {
                 returnWithin,
                 false,
                 shortOfCpu,
-                List.of());
+                List.of(),
+                tooOld);
     }
 
     Decision step() {

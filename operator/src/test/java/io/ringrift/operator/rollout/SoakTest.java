@@ -91,8 +91,7 @@ class SoakTest {
         pass(1);
 
         assertThat(script.story).isEmpty();
-        assertThat(progress().evidence(false)).startsWith("180 s of 300 s; 2 incidents; n-3 was declared dead at ");
-        assertThat(progress().evidence(true)).endsWith("are not counted");
+        assertThat(progress().evidence()).startsWith("180 s of 300 s; 2 incidents; n-3 was declared dead at ");
     }
 
     @Test
@@ -169,7 +168,7 @@ class SoakTest {
         script.queries = new QueryResults(DOWN, Result.EMPTY);
         pass(1_000);
         assertThat(progress().hasPassed()).isFalse();
-        assertThat(progress().evidence(false)).startsWith("90 s of 300 s").endsWith("Prometheus answers failIf");
+        assertThat(progress().evidence()).startsWith("90 s of 300 s").endsWith("Prometheus answers failIf");
 
         script.queries = QUIET;
         pass(200);

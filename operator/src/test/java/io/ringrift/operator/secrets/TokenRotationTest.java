@@ -40,7 +40,7 @@ class TokenRotationTest {
                     }
                     reports.put(pod, report(mounted.get(pod), Set.of(), positions(mounted.get(pod))));
                 }
-                var holders = new TokenHolders(reports, Map.of(), Set.of(), true, false, Optional.empty());
+                var holders = new TokenHolders(reports, Set.of(), false, Optional.empty());
                 stored = next(stored, credential, holders, NOW.plusSeconds(10L * tick))
                         .ring();
                 for (TokenRing sender : mounted.values()) {
@@ -73,7 +73,7 @@ class TokenRotationTest {
     void anUnusedTokenEndsAfterFiveMinutes() {
         TokenRing both = ring(NEW, OLD);
         var reports = Map.of("a", report(both, Set.of(), Set.of(1)));
-        var unused = new TokenHolders(reports, Map.of(), Set.of(), true, false, Optional.empty());
+        var unused = new TokenHolders(reports, Set.of(), false, Optional.empty());
 
         assertThat(next(both, NEW, unused, NOW.plusSeconds(299)).overlaps()).isTrue();
         assertThat(next(both, NEW, unused, NOW.plusSeconds(301)).overlaps()).isFalse();
@@ -93,21 +93,8 @@ class TokenRotationTest {
     }
 
     @Test
-    void olderAgentsGetTheNewTokenAtOnceAndTheirWorkloadsAreNamedUntilTheyAreReplaced() {
-        TokenRotation switched = next(ring(OLD), NEW, ringless(NOW), LATER);
-        assertThat(switched.ring().first()).isEqualTo(NEW);
-        assertThat(switched.lockedOut()).containsExactly("a");
-
-        Instant tomorrow = LATER.plus(Duration.ofDays(1));
-        assertThat(next(switched.ring(), NEW, ringless(NOW), tomorrow).lockedOut())
-                .containsExactly("a");
-        assertThat(next(switched.ring(), NEW, ringless(tomorrow), tomorrow).overlaps())
-                .isFalse();
-    }
-
-    @Test
     void poolMembersGetTheTimeOfADeliveryAndKeepTheOldToken() {
-        var holders = new TokenHolders(Map.of(), Map.of(), Set.of(), true, true, Optional.empty());
+        var holders = new TokenHolders(Map.of(), Set.of(), true, Optional.empty());
 
         assertThat(next(ring(NEW, OLD), NEW, holders, LATER).heldForPools()).isTrue();
         assertThat(next(ring(OLD, NEW), NEW, holders, NOW).ring().first()).isEqualTo(OLD);
@@ -119,7 +106,7 @@ class TokenRotationTest {
 
     @Test
     void aRevocationWithPoolMembersEndsAtTheTimeThatItFirstNamed() {
-        var holders = new TokenHolders(Map.of(), Map.of(), Set.of(), true, true, REVOKE);
+        var holders = new TokenHolders(Map.of(), Set.of(), true, REVOKE);
         TokenRotation rotation = next(ring(OLD), NEW, holders, LATER);
         Instant end = rotation.revokedBy().orElseThrow();
         assertThat(end).isEqualTo(LATER.plus(Duration.ofMinutes(6)));
@@ -179,15 +166,11 @@ class TokenRotationTest {
     }
 
     private static TokenHolders silent(Optional<String> revocation) {
-        return new TokenHolders(Map.of(), Map.of(), Set.of("a"), true, false, revocation);
-    }
-
-    private static TokenHolders ringless(Instant created) {
-        return new TokenHolders(Map.of(), Map.of("a", created), Set.of(), true, false, Optional.empty());
+        return new TokenHolders(Map.of(), Set.of("a"), false, revocation);
     }
 
     private static TokenHolders using(TokenRing ring, Optional<String> revocation) {
         var reports = Map.of("a", report(ring, Set.of(1), Set.of()), "b", report(ring, Set.of(), Set.of(1)));
-        return new TokenHolders(reports, Map.of(), Set.of(), true, false, revocation);
+        return new TokenHolders(reports, Set.of(), false, revocation);
     }
 }

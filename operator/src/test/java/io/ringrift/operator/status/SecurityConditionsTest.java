@@ -24,17 +24,15 @@ class SecurityConditionsTest {
 
     @Test
     void namesTheAgentsThatLeaveReadsOpen() {
-        assertThat(reads(Optional.empty()).getMessage()).contains("at demo-1,", "too old");
-        assertThat(reads(Optional.empty()).getStatus()).isEqualTo("False");
-        assertThat(reads(Optional.of(false)).getMessage()).contains("still open at demo-1.");
-        assertThat(reads(Optional.of(true)).getStatus()).isEqualTo("True");
+        assertThat(reads(false).getMessage()).contains("still open at demo-1.");
+        assertThat(reads(true).getStatus()).isEqualTo("True");
     }
 
     @Test
     void namesThePodsThatDependOnAnOldTokenAndTheWayToEndIt() {
         var ring = new TokenRing(List.of("secret-new", "secret-old"), 1, Optional.empty());
         var rotation = new TokenRotation(
-                ring, Optional.empty(), List.of(), List.of("demo-0"), List.of("demo-2"), false, Optional.empty());
+                ring, Optional.empty(), List.of(), List.of("demo-0", "demo-2"), false, Optional.empty());
 
         Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "team", "demo"));
 
@@ -48,8 +46,7 @@ class SecurityConditionsTest {
     void aRevocationSaysThatItIsUnderWayAndAsksForNoAnnotation() {
         var ring = new TokenRing(List.of("secret-new", "secret-old"), 1, Optional.empty());
         var end = Instant.parse("2030-01-01T00:04:00Z");
-        var rotation = new TokenRotation(
-                ring, Optional.empty(), List.of(), List.of("demo-0"), List.of(), true, Optional.of(end));
+        var rotation = new TokenRotation(ring, Optional.empty(), List.of(), List.of("demo-0"), true, Optional.of(end));
 
         Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "team", "demo"));
 
@@ -58,7 +55,7 @@ class SecurityConditionsTest {
     }
 
     @Test
-    void agentsOfEveryVersionAreToldToProtectReadsUnlessTheSpecOpensThem() {
+    void agentsAreToldToProtectReadsUnlessTheSpecOpensThem() {
         ClusterModel unset = Clusters.model("");
         ClusterModel opened = Clusters.model("{stage: 0, security: {protectReads: false}}");
 
@@ -71,13 +68,12 @@ class SecurityConditionsTest {
         return RuntimeConfig.keysAt(model, model.spec().modesAt(0), model.voters());
     }
 
-    private static Condition reads(Optional<Boolean> second) {
-        var seen = Reports.three(
-                report("demo-0", Optional.of(true)), report("demo-1", second), report("demo-2", Optional.of(true)));
+    private static Condition reads(boolean second) {
+        var seen = Reports.three(report("demo-0", true), report("demo-1", second), report("demo-2", true));
         return only(conditions -> SecurityConditions.reads(conditions, seen));
     }
 
-    private static AgentReport report(String node, Optional<Boolean> protects) {
+    private static AgentReport report(String node, boolean protects) {
         return Reports.healthy(node, 1, "demo-2", 1).withSecurity(new AgentSecurity(protects, Optional.empty(), false));
     }
 

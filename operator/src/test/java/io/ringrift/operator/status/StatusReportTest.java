@@ -247,21 +247,6 @@ class StatusReportTest {
     }
 
     @Test
-    void saysWhatOlderAgentsDoNotRead() {
-        ClusterObservation upgraded = three(
-                healthy("demo-0", 1, "demo-2", 4),
-                healthy("demo-1", 1, "demo-2", 4).withReads(Set.of("work leases")),
-                healthy("demo-2", 1, "demo-2", 4).withReads(Set.of("work leases")));
-        RingRiftClusterStatus status = report(cluster("{stage: 0}", null), upgraded, NOW);
-        assertThat(condition(status, "AgentsCurrent").getStatus()).isEqualTo("False");
-        assertThat(condition(status, "AgentsCurrent").getMessage()).startsWith("2 of 3 agents support work leases.");
-        assertThat(condition(status, "Ready").getStatus()).isEqualTo("True");
-        assertThat(condition(report(cluster("{stage: 0}", status), allHealthy(), LATER), "AgentsCurrent")
-                        .getStatus())
-                .isEqualTo("True");
-    }
-
-    @Test
     void theStageIsTheOldOneWhileTheClusterWalks() {
         RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
         Decision canary = decision(

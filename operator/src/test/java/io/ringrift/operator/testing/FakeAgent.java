@@ -1,5 +1,6 @@
 package io.ringrift.operator.testing;
 
+import io.ringrift.operator.model.Release;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -34,7 +35,7 @@ public final class FakeAgent implements AutoCloseable {
     private final String token;
     private final HttpServer server;
     private volatile FakeQueue queue = new FakeQueue();
-    private volatile boolean knowsPools = true;
+    private volatile String version = Release.CURRENT.toString();
     private final Map<String, String> peers = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicInteger pushes = new AtomicInteger();
@@ -243,9 +244,8 @@ public final class FakeAgent implements AutoCloseable {
         }
     }
 
-    /** False makes it answer like an agent from before pools. */
-    public void knowsPools(boolean knows) {
-        knowsPools = knows;
+    public void version(String reported) {
+        version = reported;
     }
 
     /** From now on it answers for the queue that the whole cluster shares. */
@@ -421,7 +421,7 @@ public final class FakeAgent implements AutoCloseable {
         return new JsonObject()
                 .put("node_id", nodeId)
                 .put("cluster", "default/" + nodeId.substring(0, nodeId.lastIndexOf('-')))
-                .put("version", "0.1.0")
+                .put("version", version)
                 .put("incarnation", 1)
                 .put("uptime_seconds", System.nanoTime() / 1_000_000 / 1e3)
                 .put(
@@ -455,7 +455,6 @@ public final class FakeAgent implements AutoCloseable {
                                         new JsonObject()
                                                 .put("swim_fallback_active", false)
                                                 .put("raft_fallback_active", bully)))
-                .put("peers", others)
-                .mergeIn(knowsPools ? JsonObject.of("pools", JsonArray.of()) : JsonObject.of());
+                .put("peers", others);
     }
 }

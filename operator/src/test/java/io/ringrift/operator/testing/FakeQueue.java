@@ -19,8 +19,6 @@ public final class FakeQueue {
     /** How the agents answer. */
     public enum Mode {
         CURRENT,
-        /** They know neither cordons nor {@code /members/work}. */
-        OLDER_AGENTS,
         NO_QUORUM,
         /** The state was lost, so only requests about members are answered. */
         LOST
@@ -99,10 +97,6 @@ public final class FakeQueue {
             FakeAnswers.error(request, 503, "OVERLOADED");
         } else if (request.path().equals("/work/stats")) {
             FakeAnswers.ok(request, stats());
-        } else if (path[1].equals("work")) {
-            FakeAnswers.ok(request, list(request.getParam("status")));
-        } else if (mode == Mode.OLDER_AGENTS) {
-            FakeAnswers.error(request, 404, "NOT_FOUND");
         } else if (request.path().endsWith("/evicted")) {
             List<String> charged =
                     Stream.ofNullable(held.remove(path[2])).map(Item::id).toList();
@@ -178,18 +172,5 @@ public final class FakeQueue {
                                 "held_seconds",
                                 Duration.between(item.since(), Instant.now()).toMillis() / 1000.0)
                         .put("work", JsonArray.of(item.toJson("since")));
-    }
-
-    private JsonObject list(String status) {
-        JsonArray items = new JsonArray();
-        if (status.equals("running")) {
-            held.forEach((node, item) -> items.add(item.toJson("changed_at")
-                    .put("claimed_by", node)
-                    .put("created_at", item.since().toString())
-                    .mergeIn(JsonObject.of("priority", 50, "attempts", 1, "attempt", 1, "max_attempts", 3))
-                    .put("timeout_seconds", 3600)
-                    .putNull("times_out_at")));
-        }
-        return JsonObject.of("items", items, "next", null);
     }
 }

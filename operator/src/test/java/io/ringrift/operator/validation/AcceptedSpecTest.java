@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -77,12 +76,12 @@ class AcceptedSpecTest {
     }
 
     private static AcceptedSpecStatus recorded(RingRiftCluster cluster) {
-        return AcceptedSpec.of(cluster, Optional.empty()).status();
+        return AcceptedSpec.of(cluster).status();
     }
 
     private static AcceptedSpec after(AcceptedSpecStatus recorded, int running, String edit) {
         RingRiftCluster cluster = Clusters.cluster("{" + edit + ", " + TYPO + "}");
         cluster.setStatus(RingRiftClusterStatus.UNKNOWN.withStage(running).withAcceptedSpec(recorded));
-        return AcceptedSpec.of(cluster, Optional.empty());
+        return AcceptedSpec.of(cluster);
     }
 }

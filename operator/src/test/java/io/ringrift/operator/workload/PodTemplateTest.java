@@ -8,17 +8,14 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.TemplateDigest;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,41 +237,6 @@ class PodTemplateTest {
                         .getResources()
                         .getRequests())
                 .isEmpty();
-    }
-
-    @Test
-    void anExistingClusterKeepsTheFormerDefaultRequestUntilItsImageChanges() {
-        StatefulSet existing = DesiredStatefulSet.of(model("{stage: 0}"));
-        assertThat(requests(existing)).containsEntry("memory", new Quantity("144Mi"));
-        requests(existing).put("memory", new Quantity("96Mi"));
-
-        StatefulSet upgraded = DesiredStatefulSet.of(model("{stage: 0}").with(Optional.of(existing)));
-        assertThat(upgraded.getSpec().getTemplate())
-                .isEqualTo(existing.getSpec().getTemplate());
-
-        ClusterModel newer = model("{stage: 0, agent: {image: newer}}").with(Optional.of(existing));
-        assertThat(requests(DesiredStatefulSet.of(newer))).containsEntry("memory", new Quantity("144Mi"));
-    }
-
-    @Test
-    void anExistingClusterKeepsTheFormerJavaOptionsUntilItsImageChanges() {
-        StatefulSet existing = DesiredStatefulSet.of(model("{stage: 0}"));
-        var former = new EnvVar("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m", null);
-        ClusterModel.agentIn(existing).orElseThrow().getEnv().add(former);
-
-        StatefulSet upgraded = DesiredStatefulSet.of(model("{stage: 0}").with(Optional.of(existing)));
-        assertThat(upgraded.getSpec().getTemplate())
-                .isEqualTo(existing.getSpec().getTemplate());
-
-        ClusterModel newer = model("{stage: 0, agent: {image: newer}}").with(Optional.of(existing));
-        assertThat(ClusterModel.agentIn(DesiredStatefulSet.of(newer))
-                        .orElseThrow()
-                        .getEnv())
-                .doesNotContain(former);
-    }
-
-    private static Map<String, Quantity> requests(StatefulSet workload) {
-        return ClusterModel.agentIn(workload).orElseThrow().getResources().getRequests();
     }
 
     /** Half of a generous limit; of a small one what is left beside the heap. The image's own heap goes with the usual limit. */

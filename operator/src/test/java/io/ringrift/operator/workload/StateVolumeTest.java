@@ -69,7 +69,8 @@ class StateVolumeTest {
                 """, StatefulSet.class);
         var cluster = Clusters.cluster("workloadRef: {name: app, stateVolume: " + volume + "}");
 
-        assertThat(AcceptedSpec.of(cluster, Optional.of(workload)).problems())
+        assertThat(AcceptedSpec.of(cluster, Optional.of(workload), Clusters.IMAGE)
+                        .problems())
                 .hasSize(problems)
                 .allMatch(problem -> problem.contains("set the field to data or shared"));
     }

@@ -88,9 +88,7 @@ public final class DrillProber {
             note(
                     probes,
                     agents.crash(cluster, drill.leader(), drill.epoch()),
-                    (results, refusal) -> refusal.isPresent()
-                            ? results.withCrashRefusal(refusal)
-                            : results.withCrashed(Optional.of(clock.instant())));
+                    (results, _) -> results.withCrashed(Optional.of(clock.instant())));
         }
     }
 

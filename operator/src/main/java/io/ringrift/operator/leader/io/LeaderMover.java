@@ -58,7 +58,6 @@ public final class LeaderMover {
                 "Asked " + move.from() + " to hand leadership over to " + move.to() + ", because its workload is not "
                         + (needs == LeaderNeeds.READY_WORKLOAD ? "ready" : "running")
                         + " (spec.consensus.leaderNeeds: " + needs.token() + ")."));
-        // Every released agent has Raft's own route.
         CompletionStage<Void> answer = move.byRaft()
                 ? agents.handOver(cluster, move.from(), move.to())
                 : agents.transfer(cluster, move.from(), move.to());

@@ -103,7 +103,7 @@ public final class PodRoller {
             String refusal =
                     evictions.evict(cluster, pod.name(), pod.uid(), evicted).orElse("");
             if (refusal.contains("more than one PodDisruptionBudget") && mayDelete && pod.equals(pods.getFirst())) {
-                evictions.deleteOrEvict(cluster, pod.name(), pod.uid(), evicted);
+                evictions.delete(cluster, pod.name(), pod.uid(), evicted);
             }
         }
         return pods.stream().anyMatch(pod -> gone.when(pod.uid()).isPresent());

@@ -299,7 +299,7 @@ final class PoolActor {
         return pods.stream().filter(pod -> !pod.isLeaving()).flatMap(pod -> store.metadata(pool, pod.name()).stream());
     }
 
-    /** Deletes as a ReplicaSet does, so that no disruption budget freezes the pool. Older roles allow only evictions. */
+    /** Deletes as a ReplicaSet does, so that no disruption budget freezes the pool. */
     private boolean remove(String name) {
         Optional<Pod> pod = store.metadata(pool, name);
         if (pod.isEmpty()) {
@@ -307,7 +307,7 @@ final class PoolActor {
         }
         Runnable removed = () -> store.evicted(pool, name, clock.instant());
         Optional<String> refusal =
-                evictions.deleteOrEvict(pool, name, pod.get().getMetadata().getUid(), removed);
+                evictions.delete(pool, name, pod.get().getMetadata().getUid(), removed);
         refusal.ifPresent(why -> evicting.computeIfAbsent(name, any -> new Backoff(clock))
                 .refused("EvictionRefused", "A pod cannot be removed yet: " + why));
         return refusal.isEmpty();

@@ -115,10 +115,8 @@ final class PoolObserver {
                                                 .withName(name)
                                                 .get()
                                         : null)))
-                .map(stored -> AcceptedSpec.of(stored, Optional.empty())
-                        .spec()
-                        .map(stored::withSpec)
-                        .orElse(stored));
+                .map(stored ->
+                        AcceptedSpec.of(stored).spec().map(stored::withSpec).orElse(stored));
     }
 
     Admission admission(RingRiftPool pool, Optional<RingRiftCluster> cluster) {
@@ -204,14 +202,14 @@ final class PoolObserver {
         }
     }
 
-    /** Newer agents also refuse the reading; older ones would answer with an empty queue. */
+    /** A lost queue is not read, so only this keeps a pool from shrinking while the backup is on its way. */
     private boolean awaitsRestore(RingRiftCluster cluster) {
         return agents.replies(ResourceID.fromResource(cluster)).orElse(Map.of()).values().stream()
                 .anyMatch(reply -> reply instanceof AgentReply.Reported(AgentReport report)
                         && report.leadsByRaft()
                         && report.raft()
-                                .flatMap(AgentReport.RaftPeer::awaitsRestore)
-                                .orElse(false));
+                                .filter(AgentReport.RaftPeer::awaitsRestore)
+                                .isPresent());
     }
 
     private <T> CompletableFuture<T> ask(RingRiftCluster cluster, Function<QueueClient, Future<T>> request) {

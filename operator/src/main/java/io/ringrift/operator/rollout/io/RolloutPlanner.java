@@ -14,6 +14,7 @@ import io.ringrift.operator.model.TemplateDigest;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.AgentVersions;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.HookVerdict;
@@ -156,6 +157,8 @@ public final class RolloutPlanner {
                 .consent(consent.filter(any -> drill.isEmpty()))
                 .returnWithin(Durations.parse(rollout.knownReturnWithin()))
                 .drill(drill.isPresent())
+                // Nothing may strand a drill at the lower stage.
+                .tooOld(new AgentVersions(seen.reports()).tooOld().filter(any -> drill.isEmpty()))
                 .shortOfCpu(seen.reports().stream()
                         .anyMatch(report -> report.cpuShortage().isPresent()))
                 .copies(Stream.ofNullable(cluster.knownStatus().suspension())

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Remembers that a cluster has replicated state, and in which Raft group, for the day on which no disk remembers it. A group is told from the next
- * one by its id; agents that do not name it yet, by the length of its log, which never falls. Pure.
+ * one by its id; one that was recorded without an id, by the length of its log, which never falls. Pure.
  */
 public final class StateMemory {
     private StateMemory() {}

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Asks the voters of a suspended queue who held work. No reconciliation waits for them. Thread-safe. */
 public final class VoterPoll {
-    /** Voters that have not answered by then are too old, or have restarted, and are asked less often. */
+    /** Voters that have not answered by then have restarted, and are asked less often. */
     private static final Duration EAGER_FOR = Duration.ofSeconds(30);
 
     private static final Duration EAGER = Duration.ofMillis(500);

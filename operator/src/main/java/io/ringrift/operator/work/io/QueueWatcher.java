@@ -74,7 +74,7 @@ public final class QueueWatcher extends LifecycleSource {
     }
 
     public QueueWatcher(AgentSync agents, Supplier<NodeView> nodes, InstantSource clock) {
-        super("work-queues", QueueWatcher.class.getName());
+        super("work-queues");
         this.agents = agents;
         this.nodes = nodes;
         this.clock = clock;

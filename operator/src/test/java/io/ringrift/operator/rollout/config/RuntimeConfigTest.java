@@ -123,15 +123,6 @@ class RuntimeConfigTest {
     }
 
     @Test
-    void thePatientProfileIsSentInAFormThatOlderAgentsAccept() {
-        ClusterModel model = model("{stage: 4, consensus: {profile: patient}}");
-
-        assertThat(RuntimeConfig.keysAt(model, model.spec().modesAt(4), model.voters()))
-                .containsEntry("RINGRIFT_RAFT_PROFILE", "throttled")
-                .containsEntry("RINGRIFT_RAFT_PATIENT", "true");
-    }
-
-    @Test
     void whatIsRememberedOfTheReplicatedStateIsHandedOn() {
         ClusterModel model = model("{stage: 4}");
         String since = "2026-01-02T03:04:05Z";

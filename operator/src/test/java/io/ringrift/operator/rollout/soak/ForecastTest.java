@@ -45,8 +45,8 @@ class ForecastTest {
 
     private ForecastStatus look(String spec, int stage, int second) {
         var input = new SoakInput(REPORTED, List.of(), 5, PodsState.SETTLED);
-        rollout = rollout.withForecast(Forecast.next(
-                rollout, Clusters.cluster(spec).getSpec(), stage, input, false, START.plusSeconds(second)));
+        rollout = rollout.withForecast(
+                Forecast.next(rollout, Clusters.cluster(spec).getSpec(), stage, input, START.plusSeconds(second)));
         return rollout.forecast();
     }
 }

@@ -1,2 +1,0 @@
-/** The promised names of loggers. */
-package io.ringrift.operator.logging;
