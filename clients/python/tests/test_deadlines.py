@@ -87,6 +87,33 @@ def test_a_lock_of_30_seconds_is_renewed_in_time_and_lost_before_it_can_expire(
     assert (sent, clock.now) == (renewals, lost_at)
 
 
+@pytest.mark.parametrize(
+    ("checks_every", "ending", "ends_at"), [(None, "cancelled", 10), (0.75, "left", 10.5), (60, "cancelled", 11)]
+)
+def test_the_task_that_acquired_a_lost_lock_is_cancelled_unless_it_sees_the_loss(
+    checks_every: float | None, ending: str, ends_at: float
+) -> None:
+    clock, endings = Clock(), []
+
+    async def agent(method: str, path: str, **_: Any) -> Any:
+        if path.endswith("/renew"):
+            raise NotOwner("No.")
+        return {"token": 7}
+
+    async def hold() -> None:
+        await (lock := AsyncClient().lock("a", ttl=30)).acquire()
+        try:
+            while checks_every is None or not lock.lost:  # noqa: ASYNC110 (programs poll like this)
+                await asyncio.sleep(checks_every or 60)
+            endings.append(("left", clock.now))
+            await asyncio.sleep(5)
+        except asyncio.CancelledError:
+            endings.append(("cancelled", clock.now))
+
+    clock.run(hold(), agent)
+    assert endings == [(ending, ends_at)]
+
+
 @pytest.mark.parametrize(("wait", "held"), [(0, [0]), (0.0001, [0.001]), (0.9, [0.9]), (42.5, [20, 20, 2.5])])
 def test_the_whole_wait_for_a_lock_is_spent_in_its_queue(wait: float, held: list[float]) -> None:
     clock, waits, owners = Clock(), [], set()

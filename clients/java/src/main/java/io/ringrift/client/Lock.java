@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 /**
  * A lock that this process holds until it is closed, made for {@code try}. A thread of its own renews it. Safe for use by several threads.
  *
- * <p>The lock is lost when no agent could be reached for most of its time to live, or when somebody else released it. What it guards has to stop
- * then: see {@link #onLost}. A process that was frozen does not know that its lock has expired, so the resource that the lock protects should
+ * <p>The lock is lost when no agent could be reached for most of its time to live, or when somebody else released it. The thread that took it is then
+ * interrupted, unless the program handles the loss with {@link #onLost} or {@link #isLost}. A process that was frozen does not know that its lock has expired, so the resource that the lock protects should
  * refuse a {@link #token} lower than the highest it has seen.
  */
 public final class Lock implements AutoCloseable {
@@ -33,7 +33,7 @@ public final class Lock implements AutoCloseable {
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread keeper;
-    private final Thread acquirer = Thread.currentThread();
+    private final LockHolder holder = new LockHolder();
     /** When the last successful acquisition or renewal was sent: the time to live began no earlier. */
     private volatile long since;
 
@@ -114,13 +114,11 @@ public final class Lock implements AutoCloseable {
 
     /** A pool's thread may have passed this lock on to code that closes it. Only waiting tells that from a deadlock. */
     private boolean blocks(Api other, String wanted) {
-        if (!acquirer.equals(Thread.currentThread())
-                || !api.transport().equals(other.transport())
-                || !name().equals(wanted)) {
+        if (!holder.isCurrentThread() || !api.transport().equals(other.transport()) || !name().equals(wanted)) {
             return false;
         }
         Threads.join(Set.of(keeper), SELF_WAIT);
-        return !closed.get() && !isLost() && !acquirer.isInterrupted();
+        return !closed.get() && !hasEnded() && !Thread.currentThread().isInterrupted();
     }
 
     public String name() {
@@ -132,17 +130,27 @@ public final class Lock implements AutoCloseable {
         return lease.token();
     }
 
-    /** It is no longer held, or will expire in a moment: what it guards has to stop. */
+    /**
+     * It is no longer held, or will expire in a moment: what it guards has to stop. A holder that calls this has a second
+     * to see a loss, and is then not interrupted.
+     */
     public boolean isLost() {
+        boolean ended = hasEnded();
+        holder.checked(ended);
+        return ended;
+    }
+
+    private boolean hasEnded() {
         return lost.isDone() || (!closed.get() && isOver());
     }
 
     /**
      * Runs an action once the lock is lost, or at once if it already is. A lock that cannot be renewed counts as lost when a tenth of its time to
-     * live is left, which is the time to stop before somebody else can have it. {@code lock.onLost(Thread.currentThread()::interrupt)} interrupts
-     * the code that the lock guards.
+     * live is left, which is the time to stop before somebody else can have it. The action replaces the interrupt of the
+     * thread that took the lock, so set one if another thread does the work.
      */
     public void onLost(Runnable action) {
+        holder.spare();
         lost.thenRun(action).exceptionally(failure -> {
             Log.write(
                     Level.ERROR,
@@ -158,6 +166,7 @@ public final class Lock implements AutoCloseable {
      */
     @Override
     public void close() {
+        holder.spare();
         if (closed.getAndSet(true)) {
             return;
         }
@@ -216,6 +225,7 @@ public final class Lock implements AutoCloseable {
                 }
             }
             reportLoss();
+            holder.stop();
         } catch (InterruptedException | CancellationException closed) {
             Log.write(Level.DEBUG, "Stopped renewing the lock " + name() + ".");
         } finally {

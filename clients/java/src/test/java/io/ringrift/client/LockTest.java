@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -107,6 +108,41 @@ class LockTest {
                     .withMessageContaining("token 7");
             assertThat(agent.asked()).noneMatch(asked -> asked.target().endsWith("/release"));
         }
+    }
+
+    @Test
+    void aLossInterruptsTheHolderUntilItClosesTheLock() throws IOException {
+        AtomicReference<Answer> answer = new AtomicReference<>(heldBy("n-0"));
+        try (StubAgent agent = new StubAgent(question -> answer.get())) {
+            Lock lock = client(agent).lock("shard", Duration.ofSeconds(1));
+            answer.set(Answer.refused(409, "NOT_OWNER"));
+
+            Thread holder = Thread.currentThread();
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            while (!holder.isInterrupted() && end - System.nanoTime() > 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
+
+            assertThat(holder.isInterrupted()).isTrue();
+            assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+
+    @Test
+    void aHolderThatHandlesTheLossIsNotInterrupted() throws InterruptedException {
+        LockHolder withAction = new LockHolder();
+        withAction.spare();
+        withAction.stop();
+        assertThat(Thread.interrupted()).isFalse();
+
+        LockHolder checking = new LockHolder();
+        checking.checked(false);
+        Thread keeper = new Thread(() -> assertThatCode(checking::stop).doesNotThrowAnyException());
+        keeper.start();
+        checking.checked(true);
+        keeper.join();
+        assertThat(Thread.interrupted()).isFalse();
     }
 
     @Test

@@ -108,7 +108,6 @@ final class JavaPrograms {
     private static void takeTurns(RingRift client) {
         while (true) {
             try (Lock lock = client.lock("history", TTL)) {
-                lock.onLost(Thread.currentThread()::interrupt);
                 // Some holds outlast the lock's time to live, so that renewals and losses matter.
                 new Run(lock::token).work(lock.token() % 59 == 58 ? TTL.plusSeconds(1) : BRIEFLY);
             } catch (RingRiftException | CancellationException | InterruptedException | IOException failure) {
