@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterator
+import copy
+import inspect
+import random
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import suppress
-from typing import Any
+from functools import partial
+from typing import Any, TypeVar, cast
 
 from .durations import to_seconds
-from .errors import NotFound
+from .errors import NotFound, VersionConflict
 from .key_changes import KeyFollower
 from .model import KeyValue, Seconds, read
 from .portal import Blocking
 from .transport import Request, path_of_key
 from .values import as_stored
+
+T = TypeVar("T")
+
+_FIRST_PAUSE = 0.005
+_MAX_DOUBLINGS = 7
 
 
 class AsyncKeys:
@@ -51,6 +60,39 @@ class AsyncKeys:
         body = {"value": value} if if_version is None else {"value": value, "if_version": if_version}
         answer = await self._request("PUT", path_of_key(key), body=body)
         return int(answer["version"])
+
+    async def update(self, key: str, function: Callable[[Any], T | Awaitable[T]], default: Any = None) -> T:
+        """Replaces a key's value with `function(value)`, and returns that. The function may be an `async def`."""
+        conflicts = 0
+        while True:
+            old, version = await self._read_or_default(key, default)
+            new: Any = function(old)
+            if inspect.isawaitable(new):
+                new = await new
+            if await self._try_update(key, new, version, conflicts):
+                return cast(T, new)
+            conflicts += 1
+
+    async def _read_or_default(self, key: str, default: Any) -> tuple[Any, int | None]:
+        try:
+            found = await self.read(key)
+        except NotFound:
+            return copy.deepcopy(default), 0  # The function may change its argument, and be called again.
+        return found.value, found.version
+
+    async def _try_update(self, key: str, value: Any, version: int | None, conflicts: int) -> bool:
+        """Returns False if another write came first, after a random pause that keeps the writers apart."""
+        if value is None or inspect.isawaitable(value):
+            raise TypeError(
+                f"The function that updates the key {key!r} returned {value!r}: it must return the new value. "
+                "To store None, use put. For an `async def`, use AsyncClient."
+            )
+        try:
+            await self.put(key, value, version)
+        except VersionConflict:
+            await asyncio.sleep(random.uniform(0, _FIRST_PAUSE * 2 ** min(conflicts, _MAX_DOUBLINGS)))
+            return False
+        return True
 
     async def delete(self, key: str, if_version: int | None = None) -> None:
         """Deletes a key, or raises `NotFound`."""
@@ -105,6 +147,22 @@ class Keys:
         :raises VersionConflict: the key has another version
         """
         return self._keys.call(lambda it: it.put(key, value, if_version))
+
+    def update(self, key: str, function: Callable[[Any], T], default: Any = None) -> T:
+        """Replaces a key's value with `function(value)`, and returns that. No other write is lost, and no lock is needed.
+
+        :param function: is called again if another write comes first, so it should only compute the new value
+        :param default: the function's argument if there is no such key
+        :raises OutcomeUnknown: an outage hides whether the value was written; it was not written twice
+        """
+        conflicts = 0
+        while True:
+            old, version = self._keys.call(lambda it: it._read_or_default(key, default))
+            new = function(old)
+            write = partial(AsyncKeys._try_update, key=key, value=new, version=version, conflicts=conflicts)
+            if self._keys.call(write):
+                return new
+            conflicts += 1
 
     def delete(self, key: str, if_version: int | None = None) -> None:
         """Deletes a key.

@@ -37,6 +37,7 @@ from .errors import (
     RingRiftError,
     TooManyRequests,
     Unauthorized,
+    VersionConflict,
 )
 from .resolver import Resolver
 from .settings import Settings
@@ -56,6 +57,8 @@ _CONNECT_SECONDS = 2.0
 _IDLE_SECONDS = 45.0
 _LONGEST_PAUSE = 2.0
 _WARN_AGAIN_SECONDS = 300.0
+# Agents remember the last 20,000 or so idempotency keys. Even a busy cluster needs longer than this for as many.
+_REMEMBERED_SECONDS = 2.0
 
 # Agents read a few bodies of this size at a time. More would only wait there, or share a slow link until all time out.
 _LARGE_BYTES = 128 << 10
@@ -190,7 +193,9 @@ class Transport:
         warn_at = -math.inf
         reason: RingRiftError | None = None
         may_repeat = True
+        unsure_since = math.inf
         while True:
+            began = clock()
             left = math.inf if until is None else max(0.05, until - clock())
             is_sent = False
             try:
@@ -205,8 +210,17 @@ class Transport:
                     raise
                 may_repeat = False
                 continue
+            except VersionConflict as conflict:
+                if clock() - unsure_since < _REMEMBERED_SECONDS:
+                    raise
+                raise OutcomeUnknown(
+                    f"{method} {path} got no answer at first, and the key has changed since, perhaps through this "
+                    "very request. Read the key before you change it again."
+                ) from conflict
             except RingRiftError as error:
                 is_unsure = self.is_outage(error) or isinstance(error, (AgentUnreachable, OutcomeUnknown))
+                if is_unsure and not isinstance(error.__cause__, aiohttp.ClientConnectorError):
+                    unsure_since = min(unsure_since, began)
                 if not may_repeat and until is not None and is_unsure:
                     # It may have been done, and without its key it would be done again.
                     raise

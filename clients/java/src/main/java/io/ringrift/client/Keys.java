@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,9 @@ import java.util.stream.Stream;
  * <p>{@link RingRift} lists what every call may throw; only refusals particular to a method are named here.
  */
 public final class Keys {
+    private static final long FIRST_PAUSE_MILLIS = 5;
+    private static final long LONGEST_PAUSE_MILLIS = 500;
+
     private final Api api;
 
     Keys(Api api) {
@@ -36,6 +40,34 @@ public final class Keys {
      */
     public long put(String key, Object value, long version) {
         return write(key, value, Json.object().put("if_version", version));
+    }
+
+    /**
+     * Replaces a key's value with the function's result, and returns that. No other write is lost, and no lock is needed.
+     *
+     * @param function gets the value, or nothing if there is no such key. It is called again if another write comes
+     *     first, so it should only compute the new value
+     * @throws ApiException {@code OUTCOME_UNKNOWN}: an outage hides whether the value was written; it was not written twice
+     */
+    public <T> T update(String key, Class<T> type, Function<Optional<T>, T> function) {
+        for (int conflicts = 0; ; conflicts++) {
+            Optional<KeyValue> stored = get(key);
+            T value = function.apply(stored.map(found -> found.valueAs(type)));
+            if (value == null) {
+                throw new IllegalArgumentException("The function that updates the key " + key
+                        + " returned null: it must return the new value. To store null, use put.");
+            }
+            try {
+                put(key, value, stored.map(KeyValue::version).orElse(0L));
+                return value;
+            } catch (ApiException refused) {
+                if (!refused.is("VERSION_CONFLICT")) {
+                    throw refused;
+                }
+            }
+            Transport.sleep(
+                    Transport.doubled(FIRST_PAUSE_MILLIS, conflicts, LONGEST_PAUSE_MILLIS), "the update of " + key);
+        }
     }
 
     private long write(String key, Object value, ObjectNode body) {
