@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const AGENT = process.env.RINGRIFT_URL ?? "http://127.0.0.1:8770";
 const TOKEN_FILE = process.env.RINGRIFT_CLUSTER_AUTH_TOKEN_FILE;
+const NAME = "reports"; // Of the processes in one pod that use this name, only one leads.
 const GRACE_MS = 5000; // This is the longest that work() needs to stop. Use the same value in all pods.
 
 /** Replace this with your own code. @param {number} epoch @param {AbortSignal} signal */
@@ -37,7 +38,7 @@ async function leadOnce(stop) {
   stop.signal.onabort = () => (overdue = setTimeout(() => { throw new Error("work() outlasted GRACE_MS"); }, GRACE_MS));
   while (!stop.signal.aborted) {
     const sent = performance.now();
-    const answer = await post(`${task}/renew`, { grace_ms: GRACE_MS });
+    const answer = await post(`${task}/renew`, { name: NAME, grace_ms: GRACE_MS });
     if (first && answer && (answer.since_epoch ?? answer.epoch) > first.epoch) stop.abort(); // Rule 3
     if (!answer?.is_self || stop.signal.aborted) continue;
     const trustedFor = sent + answer.held_ms + 2000 - performance.now(); // Rule 2

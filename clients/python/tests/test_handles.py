@@ -30,7 +30,10 @@ def test_closing_waits_for_the_stop(how):
             events.append("finally")
 
     handler = signal.getsignal(signal.SIGTERM)
-    with ringrift.Client() as client, client.start_leader(start, lambda: events.append("stop"), fenced=True) as handle:
+    with (
+        ringrift.Client() as client,
+        client.start_leader(start, lambda: events.append("stop"), fenced=True, name=how) as handle,
+    ):
         assert began.wait(30) and not handle.wait(0)
         assert signal.getsignal(signal.SIGTERM) is handler
         {"close": handle.close, "aclose": lambda: asyncio.run(handle.aclose()), "client": client.close}[how]()

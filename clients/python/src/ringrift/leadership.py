@@ -5,29 +5,23 @@ from __future__ import annotations
 import asyncio
 import logging
 import math
-import os
 import re
 import time
 import uuid
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Generic, TypeVar
 
+from . import pod_lock
 from .cancellation import outlast_cancellation
 from .durations import to_seconds
-from .errors import (
-    CleanupCutShort,
-    ConfigurationError,
-    Forbidden,
-    InvalidRequest,
-    LimitExceeded,
-    RingRiftError,
-    Unauthorized,
-)
+from .errors import CleanupCutShort, ConfigurationError, Forbidden, RingRiftError, Unauthorized
 from .lead_call import CallState, LeadCall
+from .lead_names import DefaultName, digest
 from .model import Leader, Seconds, read
+from .stop_rule import until
 from .transport import Transport
 
 log = logging.getLogger("ringrift")
@@ -48,7 +42,6 @@ _LONGEST_GRACE = 1e9
 _FIRST_PAUSE = 1.0
 _LONGEST_PAUSE = 30.0
 _STABLE_AFTER = 60.0
-_RUN = uuid.uuid4().hex[:8]  # A pid alone is not unique among a pod's containers.
 _NAME = re.compile(r"[A-Za-z0-9._-]{1,64}")
 
 
@@ -127,17 +120,20 @@ class Watch:
     :param grace: see `Tenure`
     :param fenced: see `Tenure`
     :param name: the agent lets only one of its tasks with this name lead
+    :param default_name: stands in for `name`, and also works without a token
     """
 
-    def __init__(self, transport: Transport, grace: float, fenced: bool = False, name: str | None = None) -> None:
+    def __init__(self, transport: Transport, grace: float, fenced: bool, name: str | None, default_name: str) -> None:
         _check(transport, name)
         # The first of the agents alone: whether this node leads is known there.
         settings = transport.settings
         self._own = Transport(replace(settings, urls=settings.urls[:1]), transport.tls)
         self._grace = grace
-        self._name = name
+        self._fenced = fenced
+        self._name = name or default_name
+        self._needs_token = name is not None
         self.tenure = Tenure(grace, fenced)
-        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}.{_RUN}{os.getpid()}"
+        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
         self._answered = asyncio.Event()
         self._may_be_running = False
         self._clock = asyncio.get_running_loop().time
@@ -154,6 +150,7 @@ class Watch:
                 with suppress(RingRiftError):  # The successor then waits its full time.
                     await self._own.request("POST", f"{self._task}/release", key="", timeout=_ASK_EVERY * 2)
         finally:
+            pod_lock.unlock(self)
             await self._own.close()
 
     async def begin(self) -> int | None:
@@ -210,12 +207,22 @@ class Watch:
 
     async def _ask(self) -> None:
         last_error: type | None = None
-        told_of_duplicates = False
         while True:
+            if self._task is None:
+                await until(lambda: pod_lock.try_lock(digest(self._own.settings.urls, self._name), self))
             asked = self._clock()
             try:
                 answer = await self._request()
             except RingRiftError as error:
+                is_refused = isinstance(error, (Unauthorized, Forbidden, ConfigurationError))
+                if is_refused and self._task is not None and not self._needs_token:
+                    log.warning(
+                        "Cannot register with the agent, so each handover takes the full wait, "
+                        "and on other systems than Linux, several processes may lead: %s",
+                        error,
+                    )
+                    self._task = None
+                    continue
                 if asked < self._woke:  # The stall has used up the time, so the agent is not at fault.
                     continue
                 if type(error) is not last_error:
@@ -229,35 +236,18 @@ class Watch:
                 )
                 self._answered.set()
                 last_error = None
-                if answer.get("duplicates") and not told_of_duplicates:
-                    told_of_duplicates = True
-                    log.warning(
-                        "Another process also calls lead at this agent, so both run while it leads. "
-                        "Give each task a name of its own: only one process runs the task with that name."
-                    )
                 if self._task is not None:
                     continue
             await asyncio.sleep(_ASK_EVERY)
 
     async def _request(self) -> Any:
-        if self._task is not None:
-            body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
-            if self._name is not None:
-                body["name"] = self._name
-            try:
-                return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER)
-            except InvalidRequest as refused:
-                if self._name is None:
-                    raise
-                raise ConfigurationError(
-                    f"The agent refuses to lead with the name {self._name!r}: {refused}"
-                ) from refused
-            except (Unauthorized, Forbidden, LimitExceeded, ConfigurationError) as error:
-                if self._name is not None:
-                    raise ConfigurationError(f"lead with a name needs the cluster's token: {error}") from error
-                log.info("Cannot register with the agent, so each handover takes the full wait: %s", error)
-                self._task = None
-        return await self._own.request("GET", "/leader", query={"lead": "true"}, timeout=_ASK_EVERY * 2)
+        if self._task is None:
+            return await self._own.request("GET", "/leader", query={"lead": "true"}, timeout=_ASK_EVERY * 2)
+        body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
+        # A fence rejects a superseded function, so the next start need not wait for its name.
+        if not (self._fenced and self.tenure.superseded):
+            body["name"] = self._name
+        return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER)
 
 
 @dataclass
@@ -283,12 +273,14 @@ class Lead(Generic[C]):
             if not callable(function):
                 raise TypeError(f"{function!r} is not a function: pass start and on_stop without calling them")
         self._grace = to_seconds("grace", self.grace)
+        self._default_name = DefaultName(self.on_start)
         self._stopped = self._cut_short = False
         self._task: asyncio.Task[None] | None = None
         self._call: LeadCall | None = None
 
     def stop(self, number: int) -> None:
         stopped, self._stopped = self._stopped, True
+        self._default_name.close()
         if self._task is not None and not stopped:
             self._task.get_loop().call_soon_threadsafe(self._task.cancel)
             if self._call is not None:
@@ -297,9 +289,9 @@ class Lead(Generic[C]):
     async def run(self) -> None:
         warn_of_several_agents(self.transport)
         self._task = asyncio.current_task()
-        with suppress(asyncio.CancelledError):
+        with suppress(asyncio.CancelledError), closing(self._default_name) as default:
             while not self._stopped:
-                async with Watch(self.transport, self._grace, self.fenced, self.name) as watch:
+                async with Watch(self.transport, self._grace, self.fenced, self.name, default.text) as watch:
                     if (epoch := await watch.begin()) is not None:
                         await self._lead(watch, epoch)
         if self._cut_short:

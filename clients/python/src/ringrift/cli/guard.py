@@ -11,6 +11,7 @@ from typing import Any
 
 from ..aio import AsyncClient
 from ..errors import LockLost
+from ..lead_names import name_of_command
 from ..leadership import Watch, warn_of_several_agents
 from ..process.tree import ProcessTree
 from ..signals import on_signals
@@ -57,8 +58,9 @@ async def as_leader(
 ) -> int:
     """Runs a command whenever this node leads, until it ends by itself, and returns its status."""
     warn_of_several_agents(client.transport)
+    default_name = name_of_command(command)
     while True:
-        async with Watch(client.transport, grace, fenced, name) as watch:
+        async with Watch(client.transport, grace, fenced, name, default_name) as watch:
             if (epoch := await watch.begin()) is not None:
                 status = await _guard(command, {"RINGRIFT_EPOCH": str(epoch)}, partial(watch.lost, epoch), grace, watch)
                 if status is not None:

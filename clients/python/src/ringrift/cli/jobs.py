@@ -51,7 +51,10 @@ def add_to(commands: Any) -> None:
         action="store_true",
         help="do not wait for the old leader; safe only if every write is fenced with $RINGRIFT_EPOCH",
     )
-    lead.add_argument("--name", help="run only one of this pod's commands that use this name")
+    lead.add_argument(
+        "--name",
+        help="run only one of this pod's commands that use this name (default: from the command and its directory)",
+    )
     for parser, grace in ((run, GRACE_SECONDS), (lock, 5.0), (lead, 5.0)):
         parser.add_argument(
             "--grace",

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,7 +77,7 @@ class JavaHostIT {
                 .start()
                 .waitFor();
         await().during(Duration.ofSeconds(2))
-                .untilAsserted(() -> assertThat(log()).doesNotContain("ended", "also calls lead", "Cannot determine"));
+                .untilAsserted(() -> assertThat(log()).doesNotContain("ended", "Cannot determine"));
         host.destroy();
 
         assertThat(host.waitFor(AgentCluster.PATIENCE)).isTrue();
@@ -93,11 +94,30 @@ class JavaHostIT {
 
     @Test
     @Tag("long")
-    void aSecondProcessIsADuplicate() throws Exception {
+    void oneJvmRunsTheTasksAndAnotherTakesOver() throws Exception {
+        Process first = startHost();
+        awaitLog("began reports", "began invoices");
         startHost();
-        startHost();
+        await().during(Duration.ofSeconds(5))
+                .untilAsserted(() -> assertThat(log()).containsOnlyOnce("began reports"));
 
-        awaitLog("Another process also calls lead");
+        first.destroyForcibly();
+
+        await().atMost(AgentCluster.PATIENCE)
+                .untilAsserted(() -> assertThat(log()).containsSubsequence("began reports", "began reports"));
+    }
+
+    @Test
+    void threadsDrawEachNumberOnce() {
+        List<CompletableFuture<Integer>> numbers = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> client.keys().update("number", Integer.class, last -> last.orElse(0) + 1),
+                        Thread::startVirtualThread))
+                .limit(20)
+                .toList();
+
+        assertThat(numbers.stream().map(CompletableFuture::join))
+                .doesNotHaveDuplicates()
+                .allMatch(number -> number >= 1 && number <= 20);
     }
 
     @Test

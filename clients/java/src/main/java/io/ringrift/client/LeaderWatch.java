@@ -23,34 +23,36 @@ final class LeaderWatch {
     private static final long CHECK_MILLIS = 100;
 
     private static final Duration STALL = Duration.ofMillis(500);
-    private static final String PROCESS = UUID.randomUUID().toString().substring(0, 8);
 
     private final Api agent;
     private final Duration grace;
     private final boolean fenced;
-    private final Optional<String> name;
+    private final String name;
+    private final boolean needsToken;
     private final Tenure tenure;
     private final String task;
     private final Thread asking = Threads.daemon("ringrift-lead-watch", this::ask);
     private volatile boolean registers = true;
-    private boolean warnedOfDuplicates;
     private boolean hasStarted;
     private long woke = System.nanoTime();
 
     /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
     private OptionalLong looked = OptionalLong.of(woke);
 
-    private LeaderWatch(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
+    private LeaderWatch(
+            Transport transport, Duration grace, boolean fenced, Optional<String> name, String defaultName) {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
         this.grace = grace;
         this.fenced = fenced;
-        this.name = name;
-        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID() + "." + PROCESS;
+        this.name = name.orElse(defaultName);
+        this.needsToken = name.isPresent();
+        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID();
         this.tenure = new Tenure(grace, fenced);
     }
 
-    static LeaderWatch start(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
-        LeaderWatch watch = new LeaderWatch(transport, grace, fenced, name);
+    static LeaderWatch start(
+            Transport transport, Duration grace, boolean fenced, Optional<String> name, String defaultName) {
+        LeaderWatch watch = new LeaderWatch(transport, grace, fenced, name, defaultName);
         watch.asking.start();
         return watch;
     }
@@ -177,27 +179,23 @@ final class LeaderWatch {
         long sinceEpoch = answer.path("since_epoch").asLong();
         tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, look());
         notifyAll();
-        if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {
-            warnedOfDuplicates = true;
-            Log.write(
-                    Level.WARNING,
-                    "Another process also calls lead at this agent, so both run while it leads."
-                            + " Give each task a name of its own: only one process runs the task with that name.");
-        }
+    }
+
+    /** A fence rejects a superseded task, so the next start need not wait for its name. */
+    private synchronized boolean needsName() {
+        return !(fenced && tenure.isSuperseded());
     }
 
     private JsonNode request() {
         if (registers) {
             Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
-            name.ifPresent(value -> body.put("name", value));
+            if (needsName()) {
+                body.put("name", name);
+            }
             try {
                 return agent.repeat(task + "/renew", body, ASK_EVERY);
             } catch (ApiException refused) {
-                if (refused.is("INVALID_REQUEST") && name.isPresent()) {
-                    throw new ConfigurationException(
-                            "The agent refuses to lead with the name '" + name.get() + "': " + refused.getMessage());
-                }
-                if (!refused.is("UNAUTHORIZED", "FORBIDDEN", "LIMIT_EXCEEDED")) {
+                if (!refused.is("UNAUTHORIZED", "FORBIDDEN")) {
                     throw refused;
                 }
                 fallBack(refused);
@@ -209,12 +207,13 @@ final class LeaderWatch {
     }
 
     private void fallBack(RingRiftException why) {
-        if (name.isPresent()) {
+        if (needsToken) {
             throw new ConfigurationException("lead with a name needs the cluster's token: " + why.getMessage());
         }
         registers = false;
         Log.write(
-                Level.INFO,
-                "Cannot register with the agent, so each handover takes the full wait: " + why.getMessage());
+                Level.WARNING,
+                "Cannot register with the agent, so each handover takes the full wait, and the task runs in each JVM"
+                        + " of the leader's pod: " + why.getMessage());
     }
 }

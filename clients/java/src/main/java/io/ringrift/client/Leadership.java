@@ -24,6 +24,7 @@ public final class Leadership implements AutoCloseable {
     private final boolean fenced;
     private final boolean releaseOnReturn;
     private final Optional<String> name;
+    private final DefaultName defaultName;
     private final Runnable onStop;
     private final LeadTask task;
     private final Thread control = Threads.daemon("ringrift-lead-control", this::follow);
@@ -42,6 +43,7 @@ public final class Leadership implements AutoCloseable {
         this.fenced = builder.fenced;
         this.releaseOnReturn = builder.releaseOnReturn;
         this.name = builder.name;
+        this.defaultName = new DefaultName(task);
         this.onStop = builder.onStop;
         this.task = task;
     }
@@ -82,7 +84,10 @@ public final class Leadership implements AutoCloseable {
             return this;
         }
 
-        /** Of the tasks in one pod that have this name, only one runs, so give each task its own. */
+        /**
+         * Of the tasks in one pod that have this name, only one runs. By default it is derived from the task's class, the
+         * line that starts it, and the JVM's main class and arguments.
+         */
         public Builder name(String value) {
             if (!value.matches("[A-Za-z0-9._-]{1,64}")) {
                 throw new IllegalArgumentException(
@@ -167,6 +172,7 @@ public final class Leadership implements AutoCloseable {
         synchronized (this) {
             if (!closed) {
                 closed = true;
+                defaultName.free();
                 control.interrupt();
             }
         }
@@ -177,7 +183,7 @@ public final class Leadership implements AutoCloseable {
 
     private void follow() {
         while (!closed) {
-            LeaderWatch watch = LeaderWatch.start(agent, grace, fenced, name);
+            LeaderWatch watch = LeaderWatch.start(agent, grace, fenced, name, defaultName.text());
             boolean ended = true;
             try {
                 OptionalLong epoch = watch.awaitStart();
