@@ -10,7 +10,7 @@
   <groupId>com.example</groupId>
   <artifactId>shop</artifactId>
   <version>1.0.0</version>
-  <description>A Spring Boot service with a leader, peers and a lock. RingRift's docs/use/java.md explains it.</description>
+  <description>A Spring Boot service with a leader, peers and a key. RingRift's docs/use/java.md explains it.</description>
 
   <properties>
     <java.version>17</java.version>

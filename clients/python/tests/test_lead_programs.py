@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import os
 import re
 import signal
@@ -12,6 +13,9 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -20,7 +24,7 @@ from ringrift.lead_call import CallState, LeadCall
 
 from .agents import Cluster, until
 from .manual import blocks
-from .programs import MARK, RINGRIFT, Program, Programs, alive, all_end
+from .programs import MARK, RINGRIFT, Program, Programs, alive, all_end, needs_proc
 from .test_leadership import pretend_to_have_led_for_a_day
 
 pytestmark = pytest.mark.usefixtures("environment")
@@ -194,28 +198,80 @@ def test_a_function_that_ignores_interruptions_ends_its_process(programs: Progra
     assert "ignored three interruptions" in program.output()
 
 
-def test_programs_that_share_an_agent_are_warned(programs: Programs, cluster: Cluster) -> None:
+def test_programs_with_several_addresses_are_warned(programs: Programs, cluster: Cluster) -> None:
     urls = f"{cluster.urls},{cluster.urls.replace('127.0.0.1', 'localhost')}"
     for program in (
         lead(programs, "def start(c): pass", RINGRIFT_URL=urls),
         programs.start(*RINGRIFT, "lead", "--", "sleep", "600", RINGRIFT_URL=urls),
     ):
         program.logged("only the first of 2 agent addresses")
-        program.logged("also calls lead")
 
 
-def test_two_functions_in_one_process_are_no_duplicates(programs: Programs) -> None:
-    source = """
-        client.start_leader(lambda cluster: None)
+TWIN = """
+import os, pathlib, ringrift
 
-        def start(cluster):
-            cluster.sleep(3.5)  # The agent counts duplicates after 2 s.
-            mark("waited")
-    """
-    program = lead(programs, source)
-    programs.marked("waited")
+def start(cluster):
+    pathlib.Path(f"led-{os.getpid()}").touch()
 
-    assert "also calls lead" not in program.output()
+ringrift.Client().lead(start, grace=0, fenced=True)
+"""
+
+
+@pytest.mark.parametrize("kind", ["function", "command", pytest.param("without a token", marks=needs_proc)])
+def test_one_process_of_a_program_leads_and_another_takes_over(programs: Programs, kind: str) -> None:
+    (programs.directory / "twin.py").write_text(TWIN)
+    command = [sys.executable, "twin.py"]
+    if kind == "command":
+        command = [*RINGRIFT, "lead", "--fenced", "--grace=0", "--", "sh", "-c", "touch led-$$; exec sleep 600"]
+    environment = {"RINGRIFT_CLUSTER_AUTH_TOKEN": ""} if kind == "without a token" else {}
+
+    def leaders() -> int:
+        return len(list(programs.directory.glob("led-*")))
+
+    first = programs.start(*command, **environment)
+    until("the first leader", leaders)
+    second = programs.start(*command, **environment)
+    lead(programs, "def start(c): c.sleep(1.5); mark('other')", **environment)
+    programs.marked("other")
+    assert leaders() == 1
+
+    first.kill()
+
+    until("its successor", lambda: leaders() == 2)
+    assert ("Cannot register" in second.output()) == bool(environment)
+
+
+@pytest.mark.parametrize(
+    "example",
+    [block for page in ("locks-and-leaders.md", "servers.md") for block in blocks(page, "python") if "PERIOD" in block],
+    ids=["alone", "fastapi", "gunicorn"],
+)
+def test_the_manuals_scheduler_submits_one_item_in_each_period(
+    client: ringrift.Client, work_type: str, example: str
+) -> None:
+    names: dict[str, Any] = {}
+    exec(example.replace('"invoice', f'"{work_type}').partition("ringrift.Client().lead")[0], names)
+    period, schedule = names["PERIOD"], names["schedule"]
+    now = 10.5 * period
+    names["time"] = SimpleNamespace(time=lambda: now)
+
+    def lead_until(end: float) -> None:
+        def sleep(seconds: float) -> None:
+            nonlocal now
+            if (now := min(end, now + seconds)) == end:
+                raise ringrift.Interrupted
+
+        with pytest.raises(ringrift.Interrupted):
+            if inspect.iscoroutinefunction(schedule):
+                cluster = SimpleNamespace(work=ringrift.AsyncClient().work, sleep=mock.AsyncMock(side_effect=sleep))
+                asyncio.run(schedule(cluster))
+            else:
+                schedule(SimpleNamespace(work=client.work, sleep=sleep))
+
+    for end, periods in (10.6, [10]), (10.9, [10]), (12.1, [10, 11, 12]), (12.2, [10, 11, 12]):
+        lead_until(end * period)
+        submitted = [item.work_id for item in client.work.list(work_type=work_type)]
+        assert sorted(submitted) == [f"{work_type}-{number}" for number in periods]
 
 
 def test_a_command_outlasts_a_pause_and_its_cut_short_clean_up_is_an_error(

@@ -66,7 +66,7 @@ class SpringBootIT {
             await().atMost(PATIENCE).until(() -> logs(cluster).contains("Reports started"));
             Map<String, String> lives = cluster.lives();
             PODS.forEach(pod -> forwards.put(pod, kubernetes.forward(NAMESPACE, pod, 8080)));
-            assertLockIsRefused();
+            assertUpdateIsRefused();
             List<Future<Integer>> traffic = startTraffic();
 
             cluster.walkTo(4);
@@ -79,7 +79,7 @@ class SpringBootIT {
                                 .contains("\"count\":"));
             }
             cluster.walkTo(0);
-            assertLockIsRefused();
+            assertUpdateIsRefused();
             await().atMost(PATIENCE).until(() -> logs(cluster).contains("Reporting in epoch " + cluster.epoch()));
 
             walking = false;
@@ -91,7 +91,7 @@ class SpringBootIT {
         }
     }
 
-    private void assertLockIsRefused() throws InterruptedException {
+    private void assertUpdateIsRefused() throws InterruptedException {
         for (String pod : PODS) {
             assertThat(send(pod, "POST", "/stock", PATIENCE).body()).contains("503", "need stage 3 or 4");
         }
@@ -102,7 +102,7 @@ class SpringBootIT {
         for (String pod : PODS) {
             traffic.add(repeat(pod, "GET", "/health", PROBE_TIMEOUT, List.of(200)));
             traffic.add(repeat(pod, "GET", "/slow", PATIENCE, List.of(200)));
-            traffic.add(repeat(pod, "POST", "/stock", Duration.ofSeconds(20), List.of(200, 409, 503)));
+            traffic.add(repeat(pod, "POST", "/stock", Duration.ofSeconds(20), List.of(200, 503)));
         }
         return traffic;
     }

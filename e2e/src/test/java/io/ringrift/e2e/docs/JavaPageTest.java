@@ -17,7 +17,7 @@ class JavaPageTest {
         "@Override, ReportTask",
         "@Bean, ShopApplication",
         "@EventListener, RunningPeers",
-        "@PostMapping, ShopController"
+        "Stock addOne, Inventory"
     })
     void theExamplesAreThoseOfTheSample(String beginning, String className) throws IOException {
         String page = Files.readString(Tools.project("docs/use/java.md"));

@@ -1,13 +1,11 @@
 package com.example.shop;
 
-import io.ringrift.client.KeyValue;
 import io.ringrift.client.Keys;
 import io.ringrift.client.RingRift;
 import java.time.Instant;
-import java.util.Optional;
 import org.springframework.stereotype.Service;
 
-/** Keeps the stock in a RingRift key, so that the sample needs no database. With one, {@code @Transactional} belongs here. */
+/** Keeps the stock in a RingRift key, so that the sample needs no database. */
 @Service
 class Inventory {
     record Stock(long count, Instant changedAt) {}
@@ -19,11 +17,9 @@ class Inventory {
     }
 
     Stock addOne() {
-        Optional<KeyValue> stored = keys.get("stock");
-        long count = stored.map(value -> value.valueAs(Stock.class).count()).orElse(0L);
-        Stock stock = new Stock(count + 1, Instant.now());
-        // A lock can expire during a long pause. The version then keeps this write from undoing a later one.
-        keys.put("stock", stock, stored.map(KeyValue::version).orElse(0L));
-        return stock;
+        return keys.update("stock", Stock.class, stored -> {
+            long count = stored.map(Stock::count).orElse(0L);
+            return new Stock(count + 1, Instant.now());
+        });
     }
 }

@@ -1,11 +1,9 @@
 package com.example.shop;
 
 import com.example.shop.Inventory.Stock;
-import io.ringrift.client.Lock;
 import io.ringrift.client.Member;
 import io.ringrift.client.RingRift;
 import io.ringrift.client.RingRiftException;
-import java.time.Duration;
 import java.util.List;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
@@ -13,7 +11,6 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.server.ResponseStatusException;
 
 /** The routes that every pod serves, whether it leads or not. */
 @RestController
@@ -40,18 +37,9 @@ class ShopController {
                 .toList();
     }
 
-    /**
-     * The lock is taken here, outside any transaction. Inside a {@code @Transactional} method it would be released
-     * before the commit, so the next holder could read the old count, and an update would be lost.
-     */
     @PostMapping("/stock")
     Stock addOne() {
-        Duration timeToLive = Duration.ofSeconds(10);
-        Duration wait = Duration.ofSeconds(2);
-        try (Lock lock = client.tryLock("stock", timeToLive, wait)
-                .orElseThrow(() -> new ResponseStatusException(HttpStatus.CONFLICT, "The stock is locked."))) {
-            return inventory.addOne();
-        }
+        return inventory.addOne();
     }
 
     @ExceptionHandler
