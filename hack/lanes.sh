@@ -89,11 +89,7 @@ prepare_images() {
   "$ROOT/hack/images"
   "$ROOT/hack/release" archives
   [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || { "$KUBE" build; "$KUBE" policies; }
-  if "$ROOT/hack/probe" history; then
-    "$ROOT/hack/released" agents
-    ! is_long || "$ROOT/hack/released" images first
-    "$ROOT/hack/released" images last
-  fi
+  if "$ROOT/hack/probe" history; then "$ROOT/hack/released" images; fi
   "$ROOT/hack/images" worker                                    # It is last, because it waits while Python's tests hold the virtual environment.
 }
 
@@ -148,7 +144,7 @@ lane_search() {
 
 lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test -m 'agents and not smoke'; fi; }
 lane_page() { "$ROOT/hack/page" test; }
-lane_releases() { "$ROOT/hack/released" agents; integration agent root -Dgroups=releases; }
+lane_releases() { "$ROOT/hack/released" agent; integration agent root -Dgroups=releases; }
 lane_released_clients() { if is_long; then "$ROOT/hack/released-clients" --long; else "$ROOT/hack/released-clients"; fi; }
 
 lane_operator() {

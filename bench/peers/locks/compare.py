@@ -1,4 +1,4 @@
-"""Prints the table of bench/locks. Each client runs in a process of its own, which is told one row after the other."""
+"""Prints the table of bench/locks. The client runs in a process of its own, which is told one row after the other."""
 
 from __future__ import annotations
 
@@ -15,21 +15,22 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).parent
+CLIENTS = HERE.parents[2] / "clients"
 CALLERS = (2, 12)
 WAITS = (0, 0.1, 1, 30)
 HOLD_MILLIS = 30
 
 
-def start(language: str, sources: Path, scratch: Path) -> subprocess.Popen[str]:
+def start(language: str, scratch: Path) -> subprocess.Popen[str]:
     if language == "python":
         command = [sys.executable, str(HERE / "callers.py")]
     else:
-        libraries = (HERE.parents[2] / "clients/java/target/classpath").read_text().strip()
-        client = sources / "clients/java/src/main/java"
+        libraries = (CLIENTS / "java/target/classpath").read_text().strip()
+        client = CLIENTS / "java/src/main/java"
         options = ["-proc:none", "-nowarn", "-cp", libraries, "-sourcepath", str(client), "-d", str(scratch)]
         subprocess.run(["javac", *options, str(HERE / "Callers.java")], check=True)
         command = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{scratch}:{libraries}", "Callers"]
-    environment = {**os.environ, "PYTHONPATH": str(sources / "clients/python/src")}
+    environment = {**os.environ, "PYTHONPATH": str(CLIENTS / "python/src")}
     return subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
@@ -64,23 +65,19 @@ def measure(client: subprocess.Popen[str], url: str, callers: int, wait: float, 
     return f"{len(grants)} / {fairness:.2f} / {idle} / {write.result() * 1000:.0f}"
 
 
-def main(language: str, seconds: str, leader: str, follower: str, *versions: str) -> None:
+def main(language: str, seconds: str, leader: str, follower: str) -> None:
     with tempfile.TemporaryDirectory() as scratch:
-        clients = {
-            name: start(language, Path(sources), Path(scratch, name))
-            for name, _, sources in (version.partition("=") for version in versions)
-        }
-        for client, url in itertools.product(clients.values(), (leader, follower)):
-            measure(client, url, max(CALLERS), 0, 2)  # This warms up clients and agents.
-        print(f"\nThe lock is held for {HOLD_MILLIS} ms. Each cell has: grants / fewest to most grants of a caller /")
+        client = start(language, Path(scratch))
+        for url in (leader, follower):
+            measure(client, url, max(CALLERS), 0, 2)  # This warms up the client and the agents.
+        print(f"\nThe lock is held for {HOLD_MILLIS} ms. A result has: grants / fewest to most grants of a caller /")
         print("the longest idle time in ms / the slowest write of a key at that agent in ms.\n")
-        print(f"| {language}: callers | wait, s | at the | {' | '.join(clients)} |\n{'|---' * (len(clients) + 3)}|")
+        print(f"| {language}: callers | wait, s | at the | result |\n|---|---|---|---|")
         for callers, wait, url in itertools.product(CALLERS, WAITS, (leader, follower)):
-            cells = [measure(client, url, callers, wait, float(seconds)) for client in clients.values()]
+            result = measure(client, url, callers, wait, float(seconds))
             role = "leader" if url == leader else "follower"
-            print(f"| {callers} | {wait} | {role} | {' | '.join(cells)} |", flush=True)
-        for client in clients.values():
-            client.communicate()
+            print(f"| {callers} | {wait} | {role} | {result} |", flush=True)
+        client.communicate()
 
 
 if __name__ == "__main__":

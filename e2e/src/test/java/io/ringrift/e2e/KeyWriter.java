@@ -7,6 +7,7 @@ import io.ringrift.client.RingRiftException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,8 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes a new key five times a second, and remembers those that were acknowledged. */
 final class KeyWriter implements AutoCloseable {
-    private static final String PREFIX = "written-";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Several writers may share a cluster. */
+    private final String prefix = "written-" + UUID.randomUUID() + "-";
 
     private final Worker connection;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -49,12 +52,12 @@ final class KeyWriter implements AutoCloseable {
     /** The acknowledged keys that the cluster does not have. */
     Set<String> lost() {
         Set<String> lost = new TreeSet<>(acknowledged);
-        connection.client().keys().list(PREFIX).map(KeyValue::key).forEach(lost::remove);
+        connection.client().keys().list(prefix).map(KeyValue::key).forEach(lost::remove);
         return lost;
     }
 
     private void write() {
-        String key = PREFIX + attempts++;
+        String key = prefix + attempts++;
         if (!isRepeating) {
             waitingSince = System.nanoTime();
         }

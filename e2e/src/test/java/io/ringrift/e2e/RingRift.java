@@ -141,9 +141,8 @@ final class RingRift implements AutoCloseable {
         await().atMost(PATIENCE).until(() -> objects().contains("service/" + name));
     }
 
-    /** Asks for this version's agent, and waits until every pod has been replaced by one that has it. */
-    void replaceAgents() {
-        String image = Release.image("agent");
+    /** Asks for that agent, and waits until every pod has been replaced by one that has it. */
+    void replaceAgents(String image) {
         int replicas = pods().size();
         setAgentImage(image);
         await("every pod has " + image)

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.client.NewWork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A released cluster at stage 4 gets this version's operator, and then its agents, pod by pod. */
+/** A cluster of the last release at stage 4 gets this version's operator and agents, and goes back. Each pod takes writes all along. */
 @OnKubernetes
 @Order(9)
 class RollingUpgradeIT {
@@ -21,31 +22,38 @@ class RollingUpgradeIT {
 
     private static Kubernetes kubernetes;
     private static RingRift ring;
+    private static List<KeyWriter> writers = List.of();
+    private static String releasedAgent;
     private static String waitingItem;
     private static Map<String, String> lives;
     private static Map<String, Map<String, String>> secrets;
 
     @BeforeAll
     static void install(Kubernetes started, Release release) throws IOException {
-        Released released = Released.toUpgrade();
         kubernetes = started;
-        release.replaceWith(released);
+        release.replaceWith(Released.last());
         ring = RingRift.of(kubernetes, "upgrade", "old", """
                 {stage: 4, replicas: 3, storage: {size: 1Gi}, security: {tls: true},
                  rollout: {soak: 0s, verify: 1s, steps: ['100%']}}""");
         ring.walkTo(4);
         ring.awaitReadyWith(PODS);
-        Fleet.withClient(ring, client -> {
-            client.keys().put("kept", "value");
-            waitingItem = client.work().submit(NewWork.of("later")).id();
-        });
+        Fleet.withClient(
+                ring,
+                client ->
+                        waitingItem = client.work().submit(NewWork.of("later")).id());
+        releasedAgent = ring.status().path("agentImage").asText();
         lives = ring.lives();
         secrets = ring.secrets();
         assertThat(secrets).isNotEmpty();
+        writers = lives.keySet().stream()
+                .map(pod -> new KeyWriter(ring.worker(pod)))
+                .toList();
+        writers.forEach(KeyWriter::awaitKey);
     }
 
     @AfterAll
     static void remove() {
+        writers.forEach(KeyWriter::close);
         if (ring != null) {
             ring.close();
         }
@@ -53,24 +61,20 @@ class RollingUpgradeIT {
 
     @Test
     @Order(1)
-    void anUpgradeOfTheOperatorRestartsNothingAndKeepsEverySecret(Release release) {
+    void theUpgradeLosesNoKey(Release release) {
         release.upgradeFromReleased();
         assertUndisturbed();
+
+        replaceAgents(Release.image("agent"));
     }
 
     @Tag("long")
     @Test
     @Order(2)
-    void theStagesChangeWhileTheOperatorGoesBackAndComesAgain(Release release) {
-        ring.walkTo(0);
-        ring.walkTo(2);
+    void theWayBackLosesNoKey(Release release) {
+        replaceAgents(releasedAgent);
+
         release.rollBack();
-        assertUndisturbed();
-        ring.walkTo(3);
-        release.upgradeFromReleased();
-        assertUndisturbed();
-        ring.walkTo(0);
-        ring.walkTo(4);
         assertUndisturbed();
     }
 
@@ -78,6 +82,8 @@ class RollingUpgradeIT {
     @Test
     @Order(3)
     void anotherDefaultAgentChangesNoClusterAndAStandbyOperatorTakesOver(Release release) {
+        release.upgradeFromReleased();
+        assertUndisturbed();
         long generation = ring.statefulSet().getMetadata().getGeneration();
         String first = release.holder();
 
@@ -97,21 +103,33 @@ class RollingUpgradeIT {
         await().atMost(Duration.ofSeconds(30)).until(() -> ring.objects().contains("service/old"));
     }
 
-    @Test
-    @Order(4)
-    void anUpgradeOfTheAgentsKeepsTheState() {
+    private static void replaceAgents(String image) {
         long epoch = ring.epoch();
+        assertThat(ring.podsWith(image)).isZero();
 
-        ring.replaceAgents();
+        ring.replaceAgents(image);
 
+        ring.kubectl("wait", "--for=condition=RolledOut", "rrc/old", "--timeout=170s")
+                .ok();
         ring.awaitReadyWith(PODS);
         assertThat(ring.column("STAGE")).isEqualTo("4");
         assertThat(ring.epoch()).isGreaterThanOrEqualTo(epoch);
-        Fleet.withClient(ring, client -> {
-            assertThat(client.keys().get("kept").orElseThrow().value().asText()).isEqualTo("value");
-            assertThat(client.work().get(waitingItem).status()).isEqualTo("pending");
-            assertThat(client.keys().put("written", "afterwards")).isPositive();
-        });
+        assertNothingIsLost();
+        lives = ring.lives();
+    }
+
+    private static void assertNothingIsLost() {
+        for (KeyWriter writer : writers) {
+            writer.awaitKey();
+            assertThat(Fleet.eventually("the keys").until(writer::lost, any -> true))
+                    .isEmpty();
+        }
+        Fleet.withClient(
+                ring,
+                client -> assertThat(client.work().get(waitingItem).status()).isEqualTo("pending"));
+        System.out.printf(
+                "all %d keys are kept%n",
+                writers.stream().mapToInt(KeyWriter::acknowledged).sum());
     }
 
     private static void assertUndisturbed() {
@@ -119,5 +137,6 @@ class RollingUpgradeIT {
         ring.awaitReadyWith(PODS);
         assertThat(ring.lives()).isEqualTo(lives);
         assertThat(ring.secrets()).containsAllEntriesOf(secrets);
+        assertNothingIsLost();
     }
 }

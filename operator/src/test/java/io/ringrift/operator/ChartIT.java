@@ -115,7 +115,7 @@ class ChartIT {
     @Test
     void theChangelogsStepUpgradesAReleaseWithARemovedValue() throws Exception {
         assumeTrue(new ProcessBuilder("../hack/probe", "history").start().waitFor() == 0, "needs the git history");
-        Process sources = new ProcessBuilder("../hack/released", "sources", "6405712b").start();
+        Process sources = new ProcessBuilder("../hack/released", "sources").start();
         String released = new String(sources.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         String namespace = "--namespace=" + api.newNamespace();
         String chosen = "--set=newClusters.protectReads=true,logging.level=DEBUG";

@@ -14,7 +14,7 @@ public final class ReleasedVersion {
     /** The first call on a machine takes a minute. */
     public static Path agentJar() {
         assumeTrue(run("../hack/probe", "history").isPresent(), "needs the released commit");
-        return Path.of(run("../hack/released", "agent", "last")
+        return Path.of(run("../hack/released", "agent")
                 .orElseThrow(() -> new IllegalStateException("hack/released failed: it says above why")));
     }
 

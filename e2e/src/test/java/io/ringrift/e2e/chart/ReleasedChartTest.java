@@ -12,11 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code helm upgrade} from each released chart with all of its values, and {@code helm rollback}: neither may meet what an API server refuses to change. */
+/** {@code helm upgrade} from the last release's chart with all of its values, and {@code helm rollback}: neither may meet what an API server refuses to change. */
 class ReleasedChartTest {
     /** What no object may change while it lives, by kind. */
     private static final Map<String, List<String>> IMMUTABLE = Map.of(
@@ -26,11 +25,9 @@ class ReleasedChartTest {
             "Service", List.of("/spec/clusterIP"),
             "CustomResourceDefinition", List.of("/spec/group", "/spec/names", "/spec/scope"));
 
-    @ParameterizedTest
-    @MethodSource("io.ringrift.e2e.Released#all")
-    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(Released release, @TempDir Path directory)
-            throws IOException {
-        Path released = release.make("sources").resolve("helm/ringrift");
+    @Test
+    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(@TempDir Path directory) throws IOException {
+        Path released = Released.last().make("sources").resolve("helm/ringrift");
         // The changelog has users delete this value.
         String values =
                 Files.readString(released.resolve("values.yaml")).replaceAll("(?m)^newClusters:\\n( .*\\n)*", "");

@@ -39,7 +39,7 @@ class TestRunnerTest {
     void copyTheRunner(@TempDir Path directory) throws IOException {
         root = directory.resolve("an archive");
         for (String file : List.of(
-                "pom.xml", "hack/test", "hack/lib.sh", "hack/probe", "e2e/src/test/resources/released/releases.txt")) {
+                "pom.xml", "hack/test", "hack/lib.sh", "hack/probe", "e2e/src/test/resources/released/last.txt")) {
             Files.createDirectories(root.resolve(file).getParent());
             Files.copy(Tools.project(file), root.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
