@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The wall clock of an agent's node, which can be set while the agent runs, by libfaketime. The clock that counts from the boot goes on as it did. */
-final class NodeClock {
+public final class NodeClock {
     private static final Optional<Path> LIBRARY = library();
 
     private final Path file;
 
-    NodeClock(Path directory) {
+    public NodeClock(Path directory) {
         this.file = directory.resolve("clock");
     }
 
     /** Whether this machine has the library. */
-    static boolean canBeSet() {
+    public static boolean canBeSet() {
         return LIBRARY.isPresent();
     }
 
@@ -41,7 +41,7 @@ final class NodeClock {
     }
 
     /** What the agent has to be started with. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return LIBRARY.map(library -> Map.of(
                         "LD_PRELOAD",
                         library.toString(),
@@ -58,7 +58,7 @@ final class NodeClock {
     }
 
     /** By how much it is wrong from the next second on. */
-    void set(Duration ahead) {
+    public void set(Duration ahead) {
         try {
             Path written = Files.writeString(
                     file.resolveSibling("clock.new"), String.format(Locale.ROOT, "%+.3f%n", ahead.toMillis() / 1000.0));

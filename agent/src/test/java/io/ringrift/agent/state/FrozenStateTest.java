@@ -2,6 +2,7 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.process.ReleasedVersion;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
@@ -21,12 +22,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * or snapshot version: never make the fixtures of a release again to get it green.
  */
 class FrozenStateTest {
+    private static final String RELEASE = "ringrift.released.name";
     private static final Path FIXTURES = Path.of("src/test/resources/released");
-    private static final String JAR = "ringrift.released.jar";
 
     static List<Path> releases() throws IOException {
         try (Stream<Path> directories = Files.list(FIXTURES)) {
-            return directories.sorted().toList();
+            return directories.filter(Files::isDirectory).sorted().toList();
         }
     }
 
@@ -76,10 +77,10 @@ class FrozenStateTest {
     /** {@code hack/released freeze} runs this. */
     @Test
     @Tag("manual")
-    @EnabledIfSystemProperty(named = JAR, matches = ".+")
-    void fixturesAreMade() throws Exception {
-        Path directory = Files.createDirectories(FIXTURES.resolve(System.getProperty("ringrift.released.name")));
-        try (ReleasedState release = new ReleasedState(Path.of(System.getProperty(JAR)))) {
+    @EnabledIfSystemProperty(named = RELEASE, matches = ".+")
+    void theLastReleaseIsFrozen() throws Exception {
+        Path directory = Files.createDirectories(FIXTURES.resolve(System.getProperty(RELEASE)));
+        try (ReleasedState release = new ReleasedState(ReleasedVersion.agentJar())) {
             new StateFixtures(release).write(directory);
 
             assertThat(Files.readAllLines(directory.resolve(StateFixtures.LOG)).stream()
