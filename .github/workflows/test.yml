@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0                # the released version's jars are built from the history
+          fetch-depth: 0                # the last release is built from the history
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -25,7 +25,6 @@ class DiskTakeOverIT {
             agent.kill();
 
             agent.configure(Map.of("RINGRIFT_CLUSTER_NAME", "new/demo")).start();
-            // Operators before 0.7.0 read the owner's name from these words.
             await().atMost(AgentCluster.PATIENCE)
                     .until(() -> agent.text("/status").orElse("").contains("holds the state of cluster old/demo,"));
             assertThat(agent.get("/status")

@@ -26,7 +26,8 @@ class FrozenDirectoriesIT {
     private static final String RELEASE = "ringrift.released.name";
 
     /** These depend on the leader and the time. A new leader renews every lease. */
-    private static final Set<String> COMPUTED = Set.of("pending_reason", "pending_message", "expires_in_seconds", "times_out_at");
+    private static final Set<String> COMPUTED =
+            Set.of("pending_reason", "pending_message", "expires_in_seconds", "times_out_at");
 
     /** A restore raises the counters. */
     private static final Set<String> CHANGED_BY_A_RESTORE = Set.of("version", "token");

@@ -33,14 +33,11 @@ class LinksTest {
     void pagesNamedInCodeAndMessagesExist() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path file : sources(ROOT)) {
-            // Promises also reads released trees, whose pages are in other places.
-            if (!file.startsWith(ROOT.resolve("e2e/src/test/java/io/ringrift/e2e/promises"))) {
-                PAGE_PATH
-                        .matcher(Files.readString(file, ISO_8859_1))
-                        .results()
-                        .filter(path -> !resolves(ROOT.resolve("README.md"), path.group()))
-                        .forEach(path -> broken.add(file + ": " + path.group()));
-            }
+            PAGE_PATH
+                    .matcher(Files.readString(file, ISO_8859_1))
+                    .results()
+                    .filter(path -> !resolves(ROOT.resolve("README.md"), path.group()))
+                    .forEach(path -> broken.add(file + ": " + path.group()));
         }
         assertThat(broken).isEmpty();
     }

@@ -3,7 +3,6 @@ package io.ringrift.e2e.promises;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,36 +12,31 @@ import java.util.stream.Stream;
 
 /** Reads the newest version of each stored or transmitted format from the agent's sources. */
 final class Formats {
-    /** The constant that holds each version, in whichever package its class is; former names follow. */
-    private static final Map<String, List<String>> CONSTANTS = Map.of(
-            "log entries", List.of("EntryKinds.HIGHEST_READ", "EntryKinds.NEWEST"),
-            "snapshots and backups", List.of("Formats.NEWEST", "ReplicatedState.SNAPSHOT"),
-            "Raft frames", List.of("Hello.NEWEST"),
-            "HTTP messages", List.of("MessageCodec.VERSION"),
-            "SWIM packets", List.of("Wire.VERSION"),
-            "forwarded requests", List.of("StateBatch.VERSION"),
-            "forwarded waits", List.of("LongPollBatch.VERSION", "StateWaits.VERSION"));
+    /** The constant that holds each version, in whichever package its class is. */
+    private static final Map<String, String> CONSTANTS = Map.of(
+            "log entries", "EntryKinds.HIGHEST_READ",
+            "snapshots and backups", "Formats.NEWEST",
+            "Raft frames", "Hello.NEWEST",
+            "HTTP messages", "MessageCodec.VERSION",
+            "SWIM packets", "Wire.VERSION",
+            "forwarded requests", "StateBatch.VERSION",
+            "forwarded waits", "LongPollBatch.VERSION");
 
     private Formats() {}
 
     /** Returns lines such as "log entries 6". */
     static Set<String> of(Path tree) throws IOException {
         Set<String> lines = new TreeSet<>();
-        for (Map.Entry<String, List<String>> format : CONSTANTS.entrySet()) {
+        for (Map.Entry<String, String> format : CONSTANTS.entrySet()) {
             lines.add(format.getKey() + " " + version(tree, format.getValue()));
         }
         return lines;
     }
 
-    private static String version(Path tree, List<String> constants) throws IOException {
-        for (String constant : constants) {
-            String[] names = constant.split("\\.");
-            Optional<String> value = value(sources(tree, names[0]), names[1]);
-            if (value.isPresent()) {
-                return value.get();
-            }
-        }
-        throw new AssertionError("The agent has none of " + constants + ". Add the new name of that constant.");
+    private static String version(Path tree, String constant) throws IOException {
+        String[] names = constant.split("\\.");
+        return value(sources(tree, names[0]), names[1])
+                .orElseThrow(() -> new AssertionError("The agent has no " + constant + ". Give its new name here."));
     }
 
     private static String sources(Path tree, String className) throws IOException {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Raft's TLS with itself, and with Java's TLS, which older agents use. */
+/** Raft's TLS with itself, and with Java's TLS, which an agent without BoringSSL uses. */
 @Tag("slow")
 class TlsWireTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
