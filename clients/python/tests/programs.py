@@ -164,7 +164,8 @@ def complete_next(client: ringrift.Client, work_type: str, node_id: str) -> None
     """Completes a waiting item of this type, if there is one, without a worker."""
     for item in client.request("POST", "/work/claim", body={"node_id": node_id, "work_types": [work_type]})["items"]:
         for step in ("start", "complete"):
-            client.request("POST", f"/work/{item['work_id']}/{step}", body={"node_id": node_id})
+            report = {"node_id": node_id, "attempt": item["attempt"]}
+            client.request("POST", f"/work/{item['work_id']}/{step}", body=report)
 
 
 def given_back(client: ringrift.Client, work_id: str) -> ringrift.WorkItem:

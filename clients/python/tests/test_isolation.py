@@ -152,7 +152,7 @@ def test_an_attempt_that_is_over_ends_with_all_its_processes(
     if cause == "cancel":
         client.work.cancel(item.work_id)
     else:
-        client.request("POST", f"/work/{item.work_id}/fail", body={"node_id": client.node_id()})
+        client.request("POST", f"/work/{item.work_id}/fail", body={"node_id": client.node_id(), "attempt": 1})
 
     programs.marked("told")
     assert client.work.wait(client.work.submit(work_type).work_id, 60).result == "next"

@@ -172,7 +172,7 @@ def test_only_the_claimant_writes_and_a_reused_id_starts_afresh(client, work_typ
     with pytest.raises(ringrift.StaleAttempt):
         write("holder", 2)
     write("holder", 1)
-    post(f"/work/{work_type}/fail", node_id="holder")
+    post(f"/work/{work_type}/fail", node_id="holder", attempt=1)
     assert text(client, work_type) == "old"
     with pytest.raises(ringrift.NotFound, match="its latest is 1"):
         stored(client, work_type, attempt=2)

@@ -207,7 +207,7 @@ def test_only_its_own_worker_frees_the_place_of_a_job_that_timed_out(cluster, cl
     late = {"work_id": work_type, "work_type": work_type, "timeout_seconds": 2, "max_attempts": 1}
     send(cluster.urls, TOKEN, "POST /work", [late, {"work_type": work_type}])
     assert claim()
-    post("slow", f"/work/{work_type}/start")
+    post("slow", f"/work/{work_type}/start", attempt=1)
     assert client.work.wait(work_type, 60).status == "failed"
 
     reports = {"complete": {}, "fail": {}, "release": {"progress": 1}, "postpone": {"after_seconds": 1}}
@@ -234,7 +234,7 @@ def test_the_items_of_a_revoked_token_return_at_no_cost(client, cluster, tokens,
     token = tokens.create("gone", "worker", work_type)
     item = client.work.submit(work_type, heartbeat_seconds=600)
     send(cluster.urls, token, "POST /work/claim", {"node_id": "gone--1"})
-    assert send(cluster.urls, token, f"POST /work/{item.work_id}/start", {"node_id": "gone--1"})[0] == 200
+    assert send(cluster.urls, token, f"POST /work/{item.work_id}/start", {"node_id": "gone--1", "attempt": 1})[0] == 200
 
     tokens.revoke("gone")
 

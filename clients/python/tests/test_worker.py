@@ -117,7 +117,7 @@ def test_an_attempt_that_is_over_is_interrupted(client: ringrift.Client) -> None
     def stolen(work: ringrift.Work) -> int:
         if work.attempt == 1:
             try:
-                body = {"node_id": client.node_id(), "error": "by somebody else"}
+                body = {"node_id": client.node_id(), "attempt": work.attempt, "error": "by somebody else"}
                 until("the start", lambda: client.work.get(work.id).status == "running")
                 client.request("POST", f"/work/{work.id}/fail", body=body)
                 while True:

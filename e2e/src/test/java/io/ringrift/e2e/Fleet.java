@@ -19,7 +19,7 @@ final class Fleet implements AutoCloseable {
               crash*) exit 3 ;;
             esac
             until wget -qO /dev/null "$RINGRIFT_URL/kv/$id" 2>/dev/null; do
-              post "/work/$id/heartbeat" "{$node}" >/dev/null
+              post "/work/$id/heartbeat" "{$claim}" >/dev/null
               sleep 2 & wait
             done""");
 

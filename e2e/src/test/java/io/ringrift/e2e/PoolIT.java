@@ -36,7 +36,7 @@ class PoolIT {
     /** An item runs until there is a key named like its id without the number, so no step depends on timing. */
     private static final String UNTIL_RELEASED = """
             until wget -qO /dev/null "$RINGRIFT_URL/kv/${id%-*}" 2>/dev/null; do
-              post "/work/$id/heartbeat" "{$node}" >/dev/null
+              post "/work/$id/heartbeat" "{$claim}" >/dev/null
               sleep 2 & wait
             done""";
 

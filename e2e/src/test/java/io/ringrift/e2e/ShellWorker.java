@@ -18,11 +18,13 @@ final class ShellWorker {
                   --header "Idempotency-Key: $key" --post-data "$2" "$RINGRIFT_URL$1"; do sleep 1; done
             }
             while true; do
-              id=$(post /work/claim "{$node, \\"wait_seconds\\": 2}" | sed -n 's/.*"work_id": *"\\([^"]*\\)".*/\\1/p')
+              item=$(post /work/claim "{$node, \\"wait_seconds\\": 2}")
+              id=$(printf %s "$item" | sed -n 's/.*"work_id": *"\\([^"]*\\)".*/\\1/p')
               [ -n "$id" ] || continue
-              post "/work/$id/start" "{$node}"
+              claim="$node, $(printf %s "$item" | grep -o '"attempt": *[0-9]*' | head -n 1)"
+              post "/work/$id/start" "{$claim}"
               RUN
-              post "/work/$id/complete" "{$node}"
+              post "/work/$id/complete" "{$claim}"
             done
             """;
 

@@ -102,7 +102,7 @@ final class AgentRoutes {
                 document("/health/ready", AgentRoutes::ready),
                 Route.read("/openapi.json", request -> new Reply.Document(200, "application/json", openApi())),
                 Route.read("/ui", request -> new Reply.Document(200, "text/html; charset=utf-8", resource(PAGE))),
-                new Route("PUT", "/config", Route.Access.CHANGE, pushedConfig(), Query.ANY, this::push),
+                new Route("PUT", "/config", Route.Access.CHANGE, pushedConfig(), Query.NONE, this::push),
                 new Route("POST", "/drain", Route.Access.CHANGE, Body.NONE, Query.NONE, this::drain),
                 CrashRoute.of(succession::confirmedView),
                 relay,

@@ -39,8 +39,13 @@ record PeerRoutes(Supplier<AgentView> view, PeerService service) {
         return List.of(
                 Route.read("/peers", request -> Reply.ok(current())),
                 new Route(
-                        "POST", "/peers", Route.Access.CHANGE, new Body.Json(follower, true), Query.NONE, this::follow),
-                new Route("DELETE", "/peers/{follower}", Route.Access.CHANGE, Body.NONE, Query.NONE, this::leave));
+                        "POST",
+                        "/peers",
+                        Route.Access.CHANGE,
+                        new Body.Json(follower, true),
+                        Query.OF_CALLER,
+                        this::follow),
+                new Route("DELETE", "/peers/{follower}", Route.Access.CHANGE, Body.NONE, Query.OF_CALLER, this::leave));
     }
 
     private JsonObject current() {

@@ -182,7 +182,8 @@ public final class Dispatcher {
     }
 
     private Future<Reply> serve(Exchange exchange, Route route, RoutingContext context) {
-        if (route.body() instanceof Body.None) {
+        if (route.body() instanceof Body.None
+                && !UnreadConditions.mayBeInBody(route, exchange.request().headers())) {
             return handle(exchange, context, route, Future::succeededFuture);
         }
         if (route.body() instanceof Body.Upload upload) {
@@ -208,6 +209,7 @@ public final class Dispatcher {
         try {
             MultiMap query = query(context);
             route.query().check(query, request.headers());
+            UnreadConditions.refuseHeaders(route, request.headers());
             TimeLimit limit = route.body() instanceof Body.Upload ? restores : handlers;
             return body.get()
                     .compose(content -> limit.of(route.handler()

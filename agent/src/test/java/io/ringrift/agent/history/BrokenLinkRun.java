@@ -101,7 +101,7 @@ final class BrokenLinkRun {
         for (AgentProcess victim : victims) {
             call(victim, "POST /work", "{'work_id': 'ID', 'work_type': 'ID', 'heartbeat_seconds': 20}");
             call(victim, "POST /work/claim", "{'node_id': 'ID', 'work_types': ['ID']}");
-            call(victim, "POST /work/ID/start", "{'node_id': 'ID'}");
+            call(victim, "POST /work/ID/start", "{'node_id': 'ID', 'attempt': 1}");
             String lock = call(victim, "POST /locks/ID/acquire", "{'owner': 'ID', 'ttl_seconds': 20}");
             lockTokens.put(victim, new JsonObject(lock).getLong("token"));
         }

@@ -175,8 +175,8 @@ final class Workload implements Runnable {
                 // Some are left to time out.
                 // After a suspension, an item can be completed without a start, which the model does not allow.
                 if (random.nextInt(5) > 0
-                        && advance(chapter, "start", id, claimant, new WorkModel.Input.Start(id, claimant))) {
-                    advance(chapter, "complete", id, claimant, new WorkModel.Input.Complete(id, claimant));
+                        && advance(chapter, "start", item, claimant, new WorkModel.Input.Start(id, claimant))) {
+                    advance(chapter, "complete", item, claimant, new WorkModel.Input.Complete(id, claimant));
                 }
             }
         }
@@ -193,8 +193,9 @@ final class Workload implements Runnable {
     }
 
     /** Returns whether the request may have been applied. */
-    private boolean advance(Chapter chapter, String step, String id, String claimant, WorkModel.Input input) {
-        Asked asked = ask("POST", "/work/" + id + "/" + step, new JsonObject().put("node_id", claimant));
+    private boolean advance(Chapter chapter, String step, JsonObject item, String claimant, WorkModel.Input input) {
+        JsonObject report = JsonObject.of("node_id", claimant, "attempt", attempt(item));
+        Asked asked = ask("POST", "/work/" + item.getString("work_id") + "/" + step, report);
         record(step, asked, answer -> switch (answer.status()) {
                     case 200 -> Optional.of(new WorkModel.Output.Done());
                     case 409 -> Optional.of(new WorkModel.Output.Refused());

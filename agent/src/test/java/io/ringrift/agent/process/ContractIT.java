@@ -24,11 +24,11 @@ class ContractIT {
             200 GET /members/outside
             200 POST /work/s-0/complete {"node_id": "w", "attempt": 1, "next_types": ["t"]}
             200 POST /work-bulk/complete [{"work_id": "a", "node_id": "w", "attempt": 1, "next_types": ["t"]}, {"work_id": "c", "node_id": "w", "attempt": 1}]
-            200 POST /work/s-1/start {"node_id": "w"}
-            200 POST /work/s-1/heartbeat {"node_id": "w", "progress": 0.5}
+            200 POST /work/s-1/start {"node_id": "w", "attempt": 1}
+            200 POST /work/s-1/heartbeat {"node_id": "w", "attempt": 1, "progress": 0.5}
             200 POST /work/s-1/output {"node_id": "w", "attempt": 1, "offset": 3, "text": "hello"}
             200 GET /work/s-1/output
-            200 POST /work/s-1/fail {"node_id": "w", "error": "broken", "retry": false}
+            200 POST /work/s-1/fail {"node_id": "w", "attempt": 1, "error": "broken", "retry": false}
             200 POST /work/s-2/postpone {"node_id": "w", "attempt": 1, "after_seconds": 600}
             200 PUT /work-types/t/limit {"limit": 5}
             200 GET /work

@@ -67,7 +67,7 @@ class MajorityIT {
             GET /work-sweeps/{s}
             GET /work-sweeps
             POST /work/claim {"node_id": "w", "max": 2}
-            POST /work/{s-1}/start {"node_id": "w"}
+            POST /work/{s-1}/start {"node_id": "w", "attempt": 1}
             POST /work/{s-1}/room {"node_id": "w", "bytes": 100000}
             POST /work/{s-1}/complete {"node_id": "w", "attempt": 1}
             POST /work-bulk/complete [{"work_id": "s-2", "node_id": "w", "attempt": 1}]

@@ -39,7 +39,8 @@ class NoVolumeIT {
             configure(clients, 2, "refused");
             assertRefusesAdditions(client, backup);
             assertThat(client.get("/kv/kept").expect(200).getInteger("value")).isEqualTo(1);
-            client.post("/work/running/complete", "{\"node_id\": \"w\"}").expect(200);
+            client.post("/work/running/complete", "{\"node_id\": \"w\", \"attempt\": 1}")
+                    .expect(200);
             client.delete("/kv/kept").expect(200);
         }
     }

@@ -63,7 +63,8 @@ class OutputFloodIT {
         StateClient client = new StateClient(cluster.agent("n-0"));
         client.startWork("failure", "worker");
         client.post("/work/failure/output", message(0, "the cause")).expect(200);
-        client.post("/work/failure/fail", "{\"node_id\": \"worker\"}").expect(200);
+        client.post("/work/failure/fail", "{\"node_id\": \"worker\", \"attempt\": 1}")
+                .expect(200);
         List<Long> terms = terms();
 
         flood("first");
@@ -113,13 +114,14 @@ class OutputFloodIT {
                 assertThat(answer.expect(503).getString("code")).isEqualTo("OVERLOADED");
             }
             if (round % 8 == 0) {
-                client.post("/work/" + id + "/heartbeat", "{\"node_id\": \"worker\"}")
+                client.post("/work/" + id + "/heartbeat", "{\"node_id\": \"worker\", \"attempt\": 1}")
                         .expect(200);
                 client.put("/kv/" + id, "{\"value\": " + round + "}").expect(200);
             }
             Thread.sleep(INTERVAL);
         }
-        client.post("/work/" + id + "/complete", "{\"node_id\": \"worker\"}").expect(200);
+        client.post("/work/" + id + "/complete", "{\"node_id\": \"worker\", \"attempt\": 1}")
+                .expect(200);
         return null;
     }
 

@@ -81,7 +81,9 @@ class SafeWorkIT {
                 client.post("/work/claim", "{\"node_id\": \"w\", \"work_types\": [\"next\"], \"wait_seconds\": 30}"));
         client.post("/work", "{\"work_id\": \"next\", \"work_type\": \"next\"}").expect(201);
 
-        assertThat(client.post("/work/busy/complete", "{\"node_id\": \"w\", \"next_types\": [\"next\"]}")
+        assertThat(client.post(
+                                "/work/busy/complete",
+                                "{\"node_id\": \"w\", \"attempt\": 1, \"next_types\": [\"next\"]}")
                         .expect(200)
                         .getValue("next"))
                 .isNull();
@@ -100,7 +102,8 @@ class SafeWorkIT {
         client.delete("/members/w/cordon").expect(200);
         assertThat(claim.get(20, TimeUnit.SECONDS).expect(200).getJsonArray("items"))
                 .hasSize(1);
-        client.post("/work/next/fail", "{\"node_id\": \"w\", \"retry\": false}").expect(200);
+        client.post("/work/next/fail", "{\"node_id\": \"w\", \"attempt\": 1, \"retry\": false}")
+                .expect(200);
     }
 
     @Test

@@ -69,7 +69,7 @@ final class StateClient {
                 .expect(201);
         JsonObject by = new JsonObject().put("node_id", node);
         post("/work/claim", by.copy().put("work_types", List.of(id)).encode()).expect(200);
-        post("/work/" + id + "/start", by.encode()).expect(200);
+        post("/work/" + id + "/start", by.put("attempt", 1).encode()).expect(200);
     }
 
     byte[] bytes(String path) {

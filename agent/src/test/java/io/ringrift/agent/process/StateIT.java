@@ -359,16 +359,18 @@ class StateIT {
         assertThat(claimed.getJsonObject(1).getString("claimed_by")).isEqualTo("n-0");
         assertThat(client.post("/work/claim", claim).expect(200).getJsonArray("items"))
                 .isEmpty();
-        assertThat(client.post("/work/" + id + "/start", "{\"node_id\": \"n-1\"}")
+        assertThat(client.post("/work/" + id + "/start", "{\"node_id\": \"n-1\", \"attempt\": 1}")
                         .expect(409)
                         .getString("code"))
                 .isEqualTo("NOT_CLAIMANT");
-        client.post("/work/" + id + "/start", "{\"node_id\": \"n-0\"}").expect(200);
-        JsonObject done = client.post("/work/" + id + "/complete", "{\"node_id\": \"n-0\", \"result\": [1]}")
+        client.post("/work/" + id + "/start", "{\"node_id\": \"n-0\", \"attempt\": 1}")
+                .expect(200);
+        JsonObject done = client.post(
+                        "/work/" + id + "/complete", "{\"node_id\": \"n-0\", \"attempt\": 1, \"result\": [1]}")
                 .expect(200);
         assertThat(done.getString("status")).isEqualTo("completed");
         assertThat(done.getJsonArray("result")).containsExactly(1);
-        assertThat(client.post("/work/" + id + "/fail", "{\"node_id\": \"n-0\"}")
+        assertThat(client.post("/work/" + id + "/fail", "{\"node_id\": \"n-0\", \"attempt\": 1}")
                         .expect(409)
                         .getString("code"))
                 .isEqualTo("WRONG_STATE");

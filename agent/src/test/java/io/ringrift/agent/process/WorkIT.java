@@ -63,7 +63,7 @@ class WorkIT {
         assertThat(client.get("/work/a%2Fb-0").expect(200).getString("pending_reason"))
                 .isEqualTo("resting");
         client.post("/work/claim", claim + ", \"spare_types\": [\"sweep\"]}").expect(200);
-        client.post("/work/a%2Fb-0/fail", "{\"node_id\": \"w\", \"error\": \"bad\", \"retry\": false}")
+        client.post("/work/a%2Fb-0/fail", "{\"node_id\": \"w\", \"attempt\": 1, \"error\": \"bad\", \"retry\": false}")
                 .expect(200);
 
         JsonObject failed =
@@ -337,8 +337,9 @@ class WorkIT {
             assertThat(first.getInteger("result")).isEqualTo(7);
             assertThat(first.getJsonObject("next").getString("work_id")).isEqualTo("b");
             assertThat(first.getJsonObject("next").getInteger("attempts")).isEqualTo(1);
-            client.post("/work/b/start", "{\"node_id\": \"n-0\"}").expect(200);
             int attempt = first.getJsonObject("next").getInteger("attempt");
+            client.post("/work/b/start", "{\"node_id\": \"n-0\", \"attempt\": " + attempt + "}")
+                    .expect(200);
             JsonObject last = client.post("/work/b/complete", next.formatted("n-0", attempt))
                     .expect(200);
             assertThat(last.containsKey("next")).isTrue();

@@ -21,7 +21,8 @@ class WorkMetricsIT {
             client.startWork("a", "worker");
             awaitSum(cluster, 0);
 
-            client.post("/work/a/fail", "{\"node_id\": \"worker\"}").expect(200);
+            client.post("/work/a/fail", "{\"node_id\": \"worker\", \"attempt\": 1}")
+                    .expect(200);
             awaitSum(cluster, 1);
 
             leader.kill();

@@ -4,6 +4,7 @@ import static io.ringrift.agent.http.validation.Check.digits;
 import static io.ringrift.agent.http.validation.Check.nodeId;
 import static io.ringrift.agent.http.validation.Check.oneOf;
 import static io.ringrift.agent.http.validation.Check.text;
+import static io.ringrift.agent.http.validation.Query.EPOCH;
 
 import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.OffLoopExecutor;
@@ -35,7 +36,6 @@ final class RouteBuilder {
     static final int MAX_WAIT_SECONDS = 30;
     static final String ONCE = "Idempotency-Key";
 
-    private static final String EPOCH = "Ringrift-Epoch";
     private static final Check CONSISTENCY = oneOf("linearizable", "stale");
     private static final Check LIMIT = digits(1, 1000);
     private static final Map<String, Check> FENCED = Map.of(EPOCH, digits(0, Long.MAX_VALUE));

@@ -290,8 +290,7 @@ final class StateCommands {
     }
 
     private static OptionalInt attempt(Request request) {
-        Integer attempt = body(request).getInteger("attempt");
-        return attempt == null ? OptionalInt.empty() : OptionalInt.of(attempt);
+        return OptionalInt.of(body(request).getInteger("attempt"));
     }
 
     static List<String> texts(JsonArray values) {

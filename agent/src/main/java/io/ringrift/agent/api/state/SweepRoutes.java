@@ -6,6 +6,7 @@ import static io.ringrift.agent.http.validation.Check.flag;
 import static io.ringrift.agent.http.validation.Check.oneOf;
 import static io.ringrift.agent.http.validation.Check.text;
 import static io.ringrift.agent.http.validation.Check.texts;
+import static io.ringrift.agent.http.validation.Shape.condition;
 import static io.ringrift.agent.http.validation.Shape.optional;
 
 import io.ringrift.agent.http.Route;
@@ -65,11 +66,11 @@ final class SweepRoutes {
                 "POST",
                 "/work-bulk/" + StateDocuments.lower(action),
                 Shape.of(
-                        optional("work_ids", texts(1, 1000, ID)),
-                        optional("prefix", PREFIX),
-                        optional("sweep", text(ID)),
-                        optional("type", text(ID)),
-                        optional("status", WorkRoutes.STATUS),
+                        condition("work_ids", texts(1, 1000, ID)),
+                        condition("prefix", PREFIX),
+                        condition("sweep", text(ID)),
+                        condition("type", text(ID)),
+                        condition("status", WorkRoutes.STATUS),
                         optional("all", flag()),
                         optional("after", text(ID))),
                 request -> WorkCommands.bulk(action, request));

@@ -191,7 +191,7 @@ final class WorkRoutes {
     }
 
     private static Shape.Field attempt() {
-        return optional("attempt", ATTEMPT);
+        return required("attempt", ATTEMPT);
     }
 
     /** The note goes first, because the claim may wait. */

@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Queue;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** What a route takes as body, and the check of it. */
 public sealed interface Body {
@@ -36,10 +37,17 @@ public sealed interface Body {
     /** What the handler gets. @throws ApiException INVALID_REQUEST */
     Object check(MultiMap headers, Buffer content);
 
-    /** The route takes none; what is sent all the same is not looked at. */
+    /** The route takes none. Some clients send an empty document instead. */
     record None() implements Body {
+        private static final Pattern EMPTY = Pattern.compile("\\s*+(null|\\{\\s*+})?\\s*+");
+
         @Override
         public Object check(MultiMap headers, Buffer content) {
+            if (!EMPTY.matcher(content.toString()).matches()) {
+                throw new ApiException(
+                        ErrorCode.INVALID_REQUEST,
+                        "This route takes no body. Send its parameters in the query, as in ?NAME=VALUE.");
+            }
             return null;
         }
     }

@@ -20,8 +20,8 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
     private static final int MAX_MANY = 1000;
     private static final int MAX_SHOWN = 40;
 
-    /** One field of an object. */
-    public record Field(String name, boolean required, Check check) {}
+    /** One field of an object. @param isCondition leaving it out widens a change, so null does not stand for that */
+    public record Field(String name, boolean required, boolean isCondition, Check check) {}
 
     public static Shape of(Field... fields) {
         return new Shape(List.of(fields), false, false);
@@ -41,11 +41,16 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
     }
 
     public static Field required(String name, Check check) {
-        return new Field(name, true, check);
+        return new Field(name, true, false, check);
     }
 
     public static Field optional(String name, Check check) {
-        return new Field(name, false, check);
+        return new Field(name, false, false, check);
+    }
+
+    /** An optional condition or filter. A null in it is what a script sends whose lookup has failed. */
+    public static Field condition(String name, Check check) {
+        return new Field(name, false, true, check);
     }
 
     /** Whether a field's value is to be kept as it was sent. */
@@ -92,6 +97,8 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
                 problems.put(
                         prefix + field.name(),
                         "is missing; it must be " + field.check().allowed());
+            } else if (value == null && field.isCondition() && object.containsKey(field.name())) {
+                problems.put(prefix + field.name(), "must be " + field.check().allowed() + " or left out, not null");
             } else if (value != null && !field.check().holds().test(value)) {
                 problems.put(prefix + field.name(), "must be " + field.check().allowed() + ", not " + shown(value));
             }

@@ -193,7 +193,7 @@ class DeadlinesTest {
     private static Consumer<ClockedRoutes> report(String step) {
         return agent -> {
             agent.passMillis(2_000);
-            agent.post("/work/{id}/" + step, WORKER);
+            agent.post("/work/{id}/" + step, "{'node_id': 'w', 'attempt': 1}");
         };
     }
 }

@@ -54,7 +54,7 @@ class FencingTest {
         // Releasing an item takes a second command if it runs.
         agent.post("/work", "{'work_id': 'x', 'work_type': 't'}");
         agent.post("/work/claim", "{'node_id': 'w'}");
-        agent.post("/work/{id}/start", "{'node_id': 'w'}");
+        agent.post("/work/{id}/start", "{'node_id': 'w', 'attempt': 1}");
         agent.asked.clear();
 
         JsonObject answer = agent.send(method, path, body);
