@@ -59,15 +59,19 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
         if (problems.isEmpty()) {
             return new AcceptedSpec(Optional.of(edited), problems, false);
         }
-        Optional<RingRiftClusterSpec> recorded = Optional.ofNullable(status.acceptedSpec())
-                .map(AcceptedSpecStatus::secretData)
-                .flatMap(SpecCodec::decode);
+        Optional<RingRiftClusterSpec> recorded = recorded(status);
         Optional<RingRiftClusterSpec> spec = edited == null
                 ? recorded
                 : recorded.or(() -> workload.filter(any -> status.stage() != null && status.rollout() != null)
                                 .map(set -> estimate(edited, status, set)))
                         .map(last -> lowered(last, edited, Objects.requireNonNullElse(status.stage(), last.stage())));
         return new AcceptedSpec(spec, problems, recorded.isEmpty());
+    }
+
+    static Optional<RingRiftClusterSpec> recorded(RingRiftClusterStatus status) {
+        return Optional.ofNullable(status.acceptedSpec())
+                .map(AcceptedSpecStatus::secretData)
+                .flatMap(SpecCodec::decode);
     }
 
     /** What to record before the spec is acted on. */

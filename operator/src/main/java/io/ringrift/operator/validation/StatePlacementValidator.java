@@ -13,8 +13,12 @@ public final class StatePlacementValidator {
 
     static Optional<String> problem(RingRiftClusterSpec spec, RingRiftClusterStatus status) {
         String image = spec.agent().image();
-        boolean changes = image != null && status.agentImage() != null && !image.equals(status.agentImage());
-        if (!changes || !status.holdsState() || spec.allowsEphemeralState()) {
+        if (image == null || !status.holdsState() || spec.allowsEphemeralState()) {
+            return Optional.empty();
+        }
+        String present =
+                AcceptedSpec.recorded(status).map(last -> last.agent().image()).orElse(status.agentImage());
+        if (present == null || image.equals(present)) {
             return Optional.empty();
         }
         String held = "spec.agent.image is " + image + ", but the cluster holds keys, work or locks without volumes,"

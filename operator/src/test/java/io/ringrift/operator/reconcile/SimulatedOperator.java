@@ -280,7 +280,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         Optional<StatefulSet> adopted = world.adopted.map(set -> set.stored);
         RingRiftCluster validated = cluster.withSpec(cluster.getSpec());
         if (acceptsAnyImage) {
-            validated.setStatus(status().withAgentImage(null));
+            validated.setStatus(status().withReplicatedState(null));
         }
         AcceptedSpec accepted = AcceptedSpec.of(validated, adopted.or(() -> world.workload), Clusters.IMAGE);
         RingRiftCluster inForce = cluster.withSpec(accepted.spec().orElseThrow());

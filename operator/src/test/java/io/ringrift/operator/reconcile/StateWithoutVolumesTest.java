@@ -61,6 +61,17 @@ class StateWithoutVolumesTest {
     }
 
     @Test
+    void anImageThatAlreadyRunsIsNotRefused() {
+        run("ephemeralState: true", true);
+        operator.edit(spec(4, "ephemeralState: true, " + NEW_AGENT));
+        awaitNewAgents();
+
+        operator.edit(spec(4, NEW_AGENT));
+
+        assertThat(AcceptedSpec.of(operator.cluster).problems()).isEmpty();
+    }
+
+    @Test
     void aClusterThatStoresNothingGetsNewAgentsAtOnce() {
         run("replicas: 3", false);
 
