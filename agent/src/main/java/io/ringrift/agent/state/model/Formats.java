@@ -23,12 +23,18 @@ public final class Formats {
     /** Rows are tagged fields, but each release with new fields needs another version: 0.4.0 would drop them. */
     public static final int TAGGED = 5;
 
-    public static final int NEWEST = TAGGED;
+    /** Says that the rules of {@link EntryKinds#SAFE_RESULTS} apply, and adds its fields. */
+    public static final int SAFE_RESULTS = 6;
+
+    public static final int NEWEST = SAFE_RESULTS;
 
     private Formats() {}
 
     /** The highest version that an agent reads, given the highest kind of entry that it reads. */
     public static int readBy(int entryKind) {
+        if (entryKind >= EntryKinds.SAFE_RESULTS) {
+            return SAFE_RESULTS;
+        }
         if (entryKind >= EntryKinds.TAGGED) {
             return TAGGED;
         }

@@ -44,7 +44,7 @@ public final class Tables {
     public List<TableReader> rows(int version) {
         RowFormat format = RowFormat.of(version);
         if (version >= Formats.SWEEPS) {
-            work.retention.follow(EntryKinds.SWEEPS);
+            work.retention.follow(version >= Formats.SAFE_RESULTS ? EntryKinds.SAFE_RESULTS : EntryKinds.SWEEPS);
         }
         List<TableReader> all = new ArrayList<>(List.of(
                 keys.rows(format.keys()),

@@ -92,7 +92,7 @@ final class WorkTable {
                 .max()
                 .orElse(0);
         if (kind >= EntryKinds.TAGGED) {
-            return Formats.readBy(kind);
+            return Formats.readBy(Math.max(kind, rules.kind()));
         }
         return rules.recordsHistory() ? rules.snapshotVersion() : Formats.of(items.values(), ItemCodec::version);
     }
