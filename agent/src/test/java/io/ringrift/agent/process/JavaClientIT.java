@@ -8,6 +8,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.ringrift.client.ApiException;
 import io.ringrift.client.Lock;
 import io.ringrift.client.LockLostException;
@@ -483,7 +485,13 @@ class JavaClientIT {
 
     private static Process launch(String program, String agents, String nodeId, Path log) throws IOException {
         Path source = Files.writeString(Files.createTempFile(root, "Example", ".java"), program);
-        String classPath = Stream.of(RingRift.class, ObjectMapper.class, JsonFactory.class, JsonProperty.class)
+        String classPath = Stream.of(
+                        RingRift.class,
+                        ObjectMapper.class,
+                        JsonFactory.class,
+                        JsonProperty.class,
+                        Jdk8Module.class,
+                        JavaTimeModule.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(url -> Path.of(URI.create(url.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));

@@ -3,7 +3,7 @@ package io.ringrift.client;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -111,12 +111,10 @@ record Settings(
 
     private static String read(Path file) {
         try {
-            byte[] content = Files.readAllBytes(file);
-            // Windows tools write a byte-order mark, and some write UTF-16.
-            boolean isUtf16 = content.length > 1 && (content[0] & 0xFE) == 0xFE;
-            return new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            // Windows tools write a byte-order mark.
+            return Files.readString(file).replace("\uFEFF", "").strip();
+        } catch (CharacterCodingException e) {
+            throw new ConfigurationException(TOKEN_FILE + "=" + file + " is not UTF-8 text. Save it as UTF-8", e);
         } catch (IOException e) {
             throw new ConfigurationException(
                     TOKEN_FILE + "=" + file + " cannot be read (" + e

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.ringrift.client.StubAgent.Answer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +33,7 @@ class InputsTest {
         assertThat(token.read()).contains("first");
         Files.createFile(file);
         assertThat(token.read()).contains("first");
-        Files.writeString(file, "second", StandardCharsets.UTF_16);
+        Files.writeString(file, "second");
         assertThat(token.read()).contains("second");
     }
 

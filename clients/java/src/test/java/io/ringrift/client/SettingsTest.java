@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -46,6 +47,11 @@ class SettingsTest {
 
         Files.writeString(file, "second\n");
         assertThat(settings.credential()).contains("second");
+
+        Files.writeString(file, "third", StandardCharsets.UTF_16);
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(settings::credential)
+                .withMessageEndingWith("Save it as UTF-8");
 
         Files.delete(file);
         assertThatExceptionOfType(ConfigurationException.class)

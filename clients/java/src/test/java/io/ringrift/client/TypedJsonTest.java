@@ -4,30 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.Month;
 import java.time.MonthDay;
 import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,6 +44,15 @@ class TypedJsonTest {
     private record Plan(int size, Optional<Instant> due, List<Duration> pauses) {}
 
     private record Calendar(Map<LocalDate, Plan> days, Map<String, Object> notes) {}
+
+    private record Formatted(
+            @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, ZoneId zone) {}
+
+    private record Invoice(java.sql.Date due, Map<java.sql.Date, Integer> paid) {
+        static Invoice of(String day) {
+            return new Invoice(java.sql.Date.valueOf(day), Map.of(java.sql.Date.valueOf(day), 1));
+        }
+    }
 
     static List<Object> values() {
         Plan plan = new Plan(3, Optional.of(Instant.ofEpochSecond(5, 7)), List.of(Duration.ofMillis(-1_100)));
@@ -69,6 +87,70 @@ class TypedJsonTest {
         assertThat((Object) stored.valueAs(value.getClass())).isEqualTo(value);
     }
 
+    /** The first text is what the client writes, and the second is what 0.10.0 has stored. */
+    static List<Arguments> forms() {
+        return List.of(
+                arguments(Duration.ofMillis(1_118), "1.118000000", "1.1179999999999999"),
+                arguments(Duration.ofMillis(-100), "-0.100000000", "-0.09999999999999998"),
+                arguments(Duration.ofDays(400), "34560000.000000000", "3.456E+7"),
+                arguments(LocalTime.NOON, "'12:00:00'", "'12:00'"),
+                arguments(LocalDateTime.parse("2026-03-01T10:00"), "'2026-03-01T10:00:00'", "'2026-03-01T10:00'"),
+                arguments(
+                        ZonedDateTime.parse("2026-03-01T10:00+02:00"),
+                        "'2026-03-01T10:00:00+02:00'",
+                        "'2026-03-01T10:00+02:00'"),
+                arguments(Year.of(2026), "'2026'", "'2026'"),
+                arguments(Month.MARCH, "'MARCH'", "'MARCH'"),
+                arguments(Date.from(Instant.ofEpochMilli(5)), "'1970-01-01T00:00:00.005+00:00'", "5"),
+                arguments(new Timestamp(5), "'1970-01-01T00:00:00.005+00:00'", "5"),
+                arguments(
+                        new Formatted(LocalDate.of(2026, 3, 1), ZoneId.of("Europe/Oslo")),
+                        "{'day':'2026-03-01','zone':'Europe/Oslo'}",
+                        "{'day':'2026-03-01','zone':'Europe/Oslo'}"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("forms")
+    void aTimeIsReadInBothOfItsStoredForms(Object value, String written, String released) throws IOException {
+        assertThat(Json.tree(value)).hasToString(written.replace('\'', '"'));
+        assertThat((Object) item("'config': " + written).configAs(value.getClass()))
+                .isEqualTo(value);
+        assertThat((Object) item("'config': " + released).configAs(value.getClass()))
+                .isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Asia/Tokyo, America/Los_Angeles", "America/Los_Angeles, Asia/Tokyo"})
+    void aSqlDateKeepsItsDayBetweenTimeZones(String writer, String reader) throws IOException {
+        TimeZone original = TimeZone.getDefault();
+        try {
+            TimeZone.setDefault(TimeZone.getTimeZone(writer));
+            JsonNode json = Json.tree(Invoice.of("2026-03-01"));
+            assertThat(json).hasToString("{\"due\":\"2026-03-01\",\"paid\":{\"2026-03-01\":1}}");
+
+            TimeZone.setDefault(TimeZone.getTimeZone(reader));
+            assertThat(item("'config': " + json).configAs(Invoice.class)).isEqualTo(Invoice.of("2026-03-01"));
+            assertThat(item("'config': 5").configAs(java.sql.Date.class)).isEqualTo(new java.sql.Date(5));
+        } finally {
+            TimeZone.setDefault(original);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            java.time.LocalDate     | '2026-03-01T23:00:00Z'
+            java.time.LocalDate     | 20260301
+            java.time.LocalDateTime | '2026-03-01T23:00:00Z'
+            java.sql.Date           | '2026-02-30'
+            """)
+    void aTimeThatItsClassCannotHoldIsRefused(Class<?> type, String config) throws IOException {
+        WorkItem item = item("'config': " + config);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> item.configAs(type))
+                .withMessageContaining("does not fit " + type.getSimpleName());
+    }
+
     @Test
     void aConfigFromAnotherProgramIsRead() throws IOException {
         WorkItem item = item("'config': {'size': 1, 'due': '1970-01-01T02:00:00+02:00', 'pauses': ['PT2S'], 'new': 1}");
@@ -83,6 +165,9 @@ class TypedJsonTest {
             {'size': 2.5}                      | .size
             {'size': 'many'}                   | .size
             {'size': 1, 'due': 'tomorrow'}     | .due
+            {'size': 1, 'due': 1772359200000}  | .due
+            {'size': 1, 'due': '20260301'}     | .due
+            {'size': 1, 'due': ''}             | .due
             {'size': 1, 'due': {}}             | .due
             {'size': 1, 'pauses': [1, 1e30]}   | .pauses[1]
             """)
