@@ -9,7 +9,7 @@ import pytest
 
 import ringrift
 from ringrift.cli import tables
-from ringrift.cli.inputs import parse_configs, read_text, source_of
+from ringrift.cli.inputs import parse_configs, read_text, read_value, source_of
 
 from .programs import RINGRIFT, Command, working
 
@@ -36,7 +36,7 @@ def test_the_command_answers_scripts(command: Command) -> None:
     assert ended.returncode == 3 and int(ended.stdout) > 0
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 @pytest.mark.parametrize(
     "text", ['{"a": "ü"}\r\n\r\n{"a": "\u2028"}\r\n', '[\n{"a": "ü"},\n{"a": "\u2028"}\n]'], ids=["lines", "list"]
 )
@@ -65,6 +65,29 @@ def test_a_bad_config_is_named(argument: str, problem: str) -> None:
         read_configs(argument)
 
 
+@pytest.mark.parametrize(
+    ("name", "text", "problem"),
+    [
+        ("c", '// limits\n{"a": 1}', "line 1 has a comment"),
+        ("c", '/*\n limits\n*/\n{\n"a": 1\n}', "line 1 has a comment"),
+        ("c", '```json\n{"a": 1}\n```', "code fence"),
+        ("c", '{"a": 1,\n}', "trailing comma"),
+        ("c", '{"a": NaN}', "it has NaN"),
+        ("c", '{"a": [1', "line 1 column 9"),
+        ("c", " \n", "is empty"),
+        ("c.JSON", "a: 1", "not JSON"),
+    ],
+)
+def test_a_value_that_is_meant_as_json_is_not_stored_as_text(
+    tmp_path: Path, name: str, text: str, problem: str
+) -> None:
+    (tmp_path / name).write_text(text)
+
+    with pytest.raises(ValueError, match=f"{problem}.*--text"):
+        read_value(f"@{tmp_path / name}", as_text=False)
+    assert json.loads(read_value(f"@{tmp_path / name}", as_text=True)) == text
+
+
 def test_a_sweep_adds_an_item_for_each_line(client: ringrift.Client, command: Command, work_type: str) -> None:
     sweep = "".join(json.dumps({"seed": seed}) + "\n" for seed in range(1001)).encode("utf-8-sig")
 
@@ -87,6 +110,11 @@ def test_values_are_stored_as_they_were_written(client: ringrift.Client, command
     ]:
         command("kv", "put", "written", value, stdin=stdin)
         assert command("kv", "get", "written") == shown + "\n"
+
+    command("kv", "put", "written", "--text", "[main]")
+    for refused in (b'{"a": 1,}', b'{"a": 1, "a": 2}', b"Z\xfcrich", b""):
+        command("kv", "put", "written", "-", stdin=refused, status=2)
+    assert client.kv.get("written") == "[main]"
 
 
 def test_all_keys_are_listed(client: ringrift.Client, command: Command) -> None:

@@ -241,8 +241,6 @@ def test_files_are_read_as_people_write_them_even_without_streams_or_a_locale(
 ) -> None:
     files = {
         b'\xef\xbb\xbf{"a": "\xc3\xbc"}\r\n': {"a": "ü"},
-        '{"a": 1}\r\n'.encode("utf-16"): {"a": 1},
-        b'{"a": "\xfc"}\n': {"a": "\ufffd"},
         b"\xef\xbb\xbfdone \xc3\xbc\r\n": "done ü",
     }
     items = [client.work.submit(work_type, {"ü": 1}, work_id=f"{work_type}-{n}") for n in range(len(files))]
@@ -255,6 +253,19 @@ def test_files_are_read_as_people_write_them_even_without_streams_or_a_locale(
 
     done = [client.work.get(item.work_id) for item in items]
     assert [(item.result, item.progress) for item in done] == [(result, 3) for result in files.values()]
+
+
+def test_a_file_that_is_not_utf_8_fails_its_item(client: ringrift.Client, programs: Programs, work_type: str) -> None:
+    names = ("RINGRIFT_WORK_RESULT_FILE", "RINGRIFT_WORK_PROGRESS_FILE")
+    items = [client.work.submit(work_type, work_id=f"{work_type}.{name}", max_attempts=1) for name in names]
+    script = r'printf "caf\351" > "$(printenv "${RINGRIFT_WORK_ID##*.}")"'
+
+    assert programs.start(*RINGRIFT, "run", work_type, "--max-idle=0", "--", "sh", "-c", script).wait(60) == 0
+
+    for item, name in zip(items, names, strict=True):
+        failed = client.work.get(item.work_id)
+        assert failed.status == "failed"
+        assert name in failed.error and "Write it as UTF-8" in failed.error
 
 
 def test_a_worker_survives_a_token_file_that_is_missing(

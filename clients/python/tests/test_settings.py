@@ -49,13 +49,17 @@ def test_the_last_token_is_kept_while_its_file_is_missing(tmp_path: Path, caplog
     with pytest.raises(ConfigurationError, match=f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={file}"):
         credential.read()
 
+    file.write_text("first", encoding="utf-16")
+    with pytest.raises(ConfigurationError, match="save it as UTF-8"):
+        credential.read()
+
     file.write_text("first\r\n", encoding="utf-8-sig")
     assert credential.read() == "first"
     file.unlink()
     assert credential.read() == "first"
     file.touch()
     assert credential.read() == "first"
-    file.write_text("second\r\n", encoding="utf-16")
+    file.write_text("second\r\n")
     assert credential.read() == "second"
     [warning] = caplog.messages
     assert "Using the previous token" in warning and "first" not in warning

@@ -23,12 +23,12 @@ SEMICOLONS = 'name;lr;batch;warm;shard\r\nZoë, 1;0,001;32;WAHR;="007"\r\n"b\nc"
         COMMAS.encode("utf-8-sig"),
         COMMAS.replace("\r\n", "\r").encode(),
         ("Sweep of March,,,,\n\n" + COMMAS).encode(),
-        SEMICOLONS.encode("cp1252"),
+        SEMICOLONS.encode(),
         ("sep=;\r\n" + SEMICOLONS).encode(),
-        SEMICOLONS.replace(";", "\t").encode("utf-16"),
+        SEMICOLONS.replace(";", "\t").encode(),
         ',name,lr,batch,warm,shard\n0,"Zoë, 1",0.001,32,True,007\n1,"b\nc",1e-05,,False,12'.encode(),
     ],
-    ids=["Excel UTF-8", "old Mac", "title", "German Excel", "sep line", "Unicode text", "pandas"],
+    ids=["Excel UTF-8", "old Mac", "title", "German Excel", "sep line", "tabs", "pandas"],
 )
 @pytest.mark.parametrize("name", ["sweep.csv", "sweep.txt"])
 def test_a_sheet_is_read_however_it_was_saved(
@@ -40,6 +40,60 @@ def test_a_sheet_is_read_however_it_was_saved(
         main(["work", "add", "train", f"@{tmp_path / name}", "--dry-run"])
 
     assert capsys.readouterr().out.splitlines() == [json.dumps(row, ensure_ascii=False) for row in ROWS]
+
+
+@pytest.mark.parametrize("encoding", ["cp1250", "utf-16", "utf-16-le"])
+def test_another_encoding_has_to_be_named(tmp_path: Path, capsys: pytest.CaptureFixture[str], encoding: str) -> None:
+    (tmp_path / "s.csv").write_text("city\nŁeba\n", encoding=encoding)
+    command = ["work", "add", "train", f"@{tmp_path}/s.csv", "--dry-run"]
+
+    with pytest.raises(SystemExit, match="2"):
+        main(command)
+    assert re.search("s.csv is not UTF-8 text.*--encoding", capsys.readouterr().err)
+
+    with pytest.raises(SystemExit, match="0"):
+        main([*command, "--encoding", encoding])
+    assert json.loads(capsys.readouterr().out) == {"city": "Łeba"}
+
+
+@pytest.mark.parametrize(
+    ("cells", "problem"),
+    [
+        ("3.10 3.9 3.1", "line 4 has '3.1'.*the same value as '3.10' in line 2"),
+        ("1000 1e3", "the same value"),
+        ("1 1.0", "the same value"),
+        ("0.10000000000000000001 0.10000000000000000002", "the same value"),
+        ("vero waar", "the same value"),
+        ("3.9 3.10", "line 3 has '3.10'.*version.*--decimal"),
+        ("3.10 3.11", "version"),
+        ("+48123456789 +4930123456", "plus"),
+        ("-0500 +0100", "leading zeros"),
+        ("01.10 12.30", "leading zeros"),
+    ],
+)
+def test_a_cell_that_its_type_would_change_is_refused_unless_it_is_text(cells: str, problem: str) -> None:
+    sheet = "\n".join(["a", *cells.split()])
+
+    with pytest.raises(ValueError, match=f"{problem}.*--text a$"):
+        read_csv(sheet, "")
+    assert [row["a"] for row in read_csv(sheet, "", as_text=["a"])] == cells.split()
+
+
+@pytest.mark.parametrize(
+    ("cells", "numbers"),
+    [
+        ("9.90 12.50 9.90", [9.9, 12.5, 9.9]),
+        ("0.10 0.25", [0.1, 0.25]),
+        ("0.001 0.10", [0.001, 0.1]),
+        ("1.0 2.25 10", [1, 2.25, 10]),
+        ("3,10 3,9", [3.1, 3.9]),
+        ("+1 -1", [1, -1]),
+    ],
+)
+def test_plain_numbers_need_no_option(cells: str, numbers: list[float]) -> None:
+    sheet = "a;b\n" + "".join(f"{cell};x\n" for cell in cells.split())
+
+    assert [row["a"] for row in read_csv(sheet, "")] == numbers
 
 
 @pytest.mark.parametrize(
@@ -56,6 +110,10 @@ def test_a_sheet_is_read_however_it_was_saved(
         ("a,b\n1,2\n3,4,5\n6,7", "line 3 has '5' in column 3"),
         ('a,b\n1,"2\n3,4', "line 2 is not CSV"),
         ("prompt\none; two\nthree; four", "line 1 has one cell.*--delimiter"),
+        ("a,b\nx,1\ny,2\nTotal,3", "line 4 begins with 'Total'.*--text a"),
+        ("Words of March\n\nword\napple", "line 1 .* may be a title"),
+        ("# exported today\nword\napple", "line 1 .* may be a title"),
+        (",a\n1042,x\n77,y", "'1042' in column 1.*Name the column"),
         ("a,b\n", "no rows"),
         ("", "empty"),
         ("```csv\nword\napple\n```", "line 1 has a Markdown code fence"),
@@ -79,6 +137,9 @@ def test_a_cell_that_loses_its_type_to_its_column_is_named(caplog: pytest.LogCap
 def test_options_decide_what_is_ambiguous() -> None:
     assert read_csv("a;b\n1.000;1.10", "", decimal=",", as_text=["b"]) == [{"a": 1000, "b": "1.10"}]
     assert read_csv("a;b\n1.500,5;2", "") == [{"a": 1500.5, "b": 2}]
+    assert read_csv("a\n3.10\n3.9", "", decimal=".") == [{"a": 3.1}, {"a": 3.9}]
+    assert read_csv("op,n\nsum,1", "", as_text=["op"]) == [{"op": "sum", "n": 1}]
+    assert read_csv("#tag\nx", "", as_text=["#tag"]) == [{"#tag": "x"}]
     assert read_csv("prompt\none; two", "", delimiter=",") == [{"prompt": "one; two"}]
 
 
@@ -122,22 +183,16 @@ def test_an_indent_is_not_removed_in_silence(caplog: pytest.LogCaptureFixture) -
     assert "line 2" in warning and "--text b" in warning
 
 
-@pytest.mark.parametrize("title", ["Words of March\n\n", "# exported today\n"])
-def test_a_possible_title_above_one_column_is_named(title: str, caplog: pytest.LogCaptureFixture) -> None:
-    read_csv(title + "word\napple", "")
-    assert "in line 1 is read as the column's name" in caplog.text
-
-
 LINES = '{"a": 1, "b": 2}\n{"a": 3, "b": 4}\n'
 
 
 @pytest.mark.parametrize(
     ("name", "text", "problem"),
     [
-        ("s.jsonl", "# seeds, second try\n" + LINES, "line 1 of .* has a comment"),
-        ("s.jsonl", LINES + '{"a": 5} // last', "line 3 of .* has a comment"),
-        ("s.txt", f"```json\n{LINES}```", "line 1 of .* has a Markdown code fence"),
-        ("s.json", '// seeds\n[{\n"a": 1,\n"b": 2,\n"c": 3}]', "line 1 of .* has a comment"),
+        ("s.jsonl", "# seeds, second try\n" + LINES, "line 1 has a comment"),
+        ("s.jsonl", LINES + '{"a": 5} // last', "line 3 has a comment"),
+        ("s.txt", f"```json\n{LINES}```", "line 1 has a Markdown code fence"),
+        ("s.json", '// seeds\n[{\n"a": 1,\n"b": 2,\n"c": 3}]', "line 1 has a comment"),
         ("s.txt", "Sure, here they are:\n" + LINES, "not JSON.*Sure, here"),
         ("s.csv", '{"a": 1}\n{"a": 2}', "--format json"),
     ],

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import os
 import re
@@ -13,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from .decoding import decode
 from .errors import ConfigurationError
 from .kube.address import KubeAddress
 from .switches import may_patch
@@ -43,9 +43,8 @@ class Credential:
             return self._token
         source = f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={self.file}"
         try:
-            content = self.file.read_bytes()
-            token = _checked(content.decode(json.detect_encoding(content)).strip(), "it")
-        except (OSError, UnicodeDecodeError, ConfigurationError) as error:
+            token = _checked(_read_token(self.file), "it")
+        except (OSError, ConfigurationError) as error:
             problem = f"{source} cannot be read ({getattr(error, 'strerror', None) or error})"
             if self._token is None:
                 raise ConfigurationError(f"{problem}; it must name a file that contains the cluster's token") from error
@@ -67,6 +66,13 @@ class Credential:
             log.warning("%s. Using the previous token until the file can be read.", problem)
         self._is_stale = True
         return self._token
+
+
+def _read_token(file: Path) -> str:
+    try:
+        return decode(file.read_bytes()).strip()
+    except ValueError as error:
+        raise ConfigurationError(f"it {error}; save it as UTF-8") from None
 
 
 def _checked(token: str, source: str) -> str:

@@ -72,9 +72,7 @@ def add_to(actions: Any) -> None:
     files.add_argument(
         "--format", choices=["json", "csv"], help="the input format (default: detected from the file name or content)"
     )
-    files.add_argument(
-        "--encoding", help="the input encoding (default: UTF-8 or UTF-16; CSV falls back to Windows-1252)"
-    )
+    files.add_argument("--encoding", default="UTF-8", help="the input encoding, such as cp1252 (default: UTF-8)")
     files.add_argument("--delimiter", type=_character, help="the CSV delimiter (default: detected)")
     files.add_argument("--decimal", choices=[".", ","], metavar="MARK", help="the decimal mark of CSV: . or ,")
     files.add_argument("--text", action="append", metavar="COLUMN", help="a column that stays text; may be repeated")
@@ -166,7 +164,8 @@ def _read_file(parsed: Arguments) -> tuple[list[Any], bool]:
     if is_named_csv and not argument.startswith("@"):
         raise ValueError(f"to read the file {argument}, write @{argument}")
     is_csv = parsed.format == "csv" or (parsed.format is None and is_named_csv)
-    text = read_text(argument, parsed.encoding, may_be_csv=looks_like_csv if not is_csv else lambda _: True)
+    way_out = "Save it as UTF-8, or name its encoding with --encoding, such as cp1252, cp1250 or utf-16"
+    text = read_text(argument, parsed.encoding, way_out)
     if is_csv and parsed.format is None and is_json_object(text.lstrip().partition("\n")[0]):
         raise ValueError(f"{source} contains JSON, not CSV; add --format json")
     if is_csv or (parsed.format is None and looks_like_csv(text)):

@@ -21,6 +21,8 @@ _FALSE = {"false", "falsch", "faux", "falso", "onwaar"}
 _NOT_FINITE = re.compile(r"[-+]?(nan|inf|infinity)|#(n/a|div/0!|value!|num!|ref!|name\?)", re.IGNORECASE)
 _INTEGER = re.compile(r"[-+]?[0-9]+")
 _LEADING_ZERO = re.compile(r"0[0-9]+")
+_PADDED = re.compile(r"[-+]?0[0-9]")
+_VERSION = re.compile(r"([0-9]+)(?:\.(0|[1-9][0-9]*))?")
 _FORMULA_TEXT = re.compile(r'="([^"]*)"')
 _OTHER_MARK = {".": ",", ",": "."}
 # Each of these is by decimal mark.
@@ -49,18 +51,27 @@ class CellReader:
         """An empty cell is None."""
         filled = [(line, text) for line, cell in column if (text := _trimmed(cell))]
         if all(_is_truth_value(text) for _, text in filled):
+            _refuse_merging(name, [(line, text.lower(), text.lower() in _TRUE) for line, text in filled])
             return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
         is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
         if is_code or 2 * sum(is_numeric(text) for _, text in filled) < len(filled):
             if not is_code:
                 _warn_if_mixed(name, filled)
             return [_text(cell) for _, cell in column]
-        numbers = {line: self._number(name, line, text) for line, text in filled}
+        _refuse_codes(name, filled)
+        cells = [(line, self._ungrouped(text)) for line, text in filled]
+        numbers = {line: self._number(name, line, text) for line, text in cells}
+        _refuse_merging(name, [(line, text, numbers[line]) for line, text in cells])
+        if not (self._is_given and self._mark == "."):
+            _refuse_versions(name, filled)
         return [numbers.get(line) for line, _ in column]
 
-    def _number(self, name: str, line: int, text: str) -> int | float:
+    def _ungrouped(self, text: str) -> str:
         if (self._is_given or self._mark in text) and _GROUPED[self._mark].fullmatch(text):
-            text = re.sub(rf"[^-+0-9{self._mark}]", "", text)
+            return re.sub(rf"[^-+0-9{self._mark}]", "", text)
+        return text
+
+    def _number(self, name: str, line: int, text: str) -> int | float:
         if _INTEGER.fullmatch(text):
             return int(text)
         if _DECIMAL[self._mark].fullmatch(text) and (self._is_sure or not _GROUPED[","].fullmatch(text)):
@@ -70,10 +81,49 @@ class CellReader:
         way_out = (
             "Set the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
         )
-        raise ValueError(
-            f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
-            f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
-        )
+        raise _refusal(name, line, text, problem, way_out)
+
+
+def _refusal(name: str, line: int, text: str, problem: str, way_out: str) -> ValueError:
+    return ValueError(
+        f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
+        f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
+    )
+
+
+def _refuse_codes(name: str, filled: Column) -> None:
+    """Beside negative numbers, a plus is only a sign. Elsewhere it may begin a phone number."""
+    has_negatives = any(text.startswith("-") for _, text in filled)
+    for line, text in filled:
+        if _PADDED.match(text) and is_numeric(text):
+            raise _refusal(name, line, text, "which would lose its leading zeros as a number", "Remove them,")
+        if text.startswith("+") and not has_negatives and is_numeric(text):
+            raise _refusal(name, line, text, "which would lose its plus as a number", "Remove the plus signs,")
+
+
+def _refuse_merging(name: str, cells: Iterable[tuple[int, str, float]]) -> None:
+    """:param cells: each one's line, text and value"""
+    first: dict[float, tuple[int, str]] = {}
+    for line, text, value in cells:
+        other_line, other = first.setdefault(value, (line, text))
+        if other != text:
+            problem = f"which would become the same value as {describe(other, 40)} in line {other_line}"
+            raise _refusal(name, line, text, problem, "Write both alike,")
+
+
+def _refuse_versions(name: str, filled: Column) -> None:
+    """Only in a column such as 9.90 and 12.50 is it plain that a last zero just fills the decimal places."""
+    padded = next(((line, text) for line, text in filled if "." in text[:-2] and text.endswith("0")), None)
+    if padded is None:
+        return
+    versions = [found for _, text in filled if (found := _VERSION.fullmatch(text))]
+    if len(versions) < len(filled):
+        return
+    places, majors = {len(found[2] or "") for found in versions}, {found[1] for found in versions}
+    is_one_series = len(majors) == 1 and majors != {"0"} and len({found[0] for found in versions}) > 1
+    if len(places) > 1 or is_one_series:
+        problem = "which may be a version, and would lose its last zero as a number"
+        raise _refusal(name, *padded, problem, "Confirm numbers with --decimal .")
 
 
 def _warn_if_mixed(name: str, filled: Column) -> None:

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import json
-import logging
 import math
 import re
 import sys
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Sequence
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
+from ..decoding import decode
 from ..values import describe
 from .tables import ExactNumber
 
@@ -23,9 +22,8 @@ _NOT_JSON = {
     "a comment": ("#", "//", "/*", "<!--"),
     "a Markdown code fence": FENCES,
 }
+_BLOCK_COMMENT = re.compile(r"\A\s*/\*.*?\*/", re.DOTALL)
 _OBJECT_LINE = re.compile(r'\[?\{\s*"[^"].*\}[,\]]?')
-
-log = logging.getLogger("ringrift")
 
 
 def source_of(argument: str) -> str:
@@ -35,32 +33,28 @@ def source_of(argument: str) -> str:
     return argument[1:] if argument.startswith("@") else "the argument"
 
 
-def read_text(argument: str, encoding: str | None = None, may_be_csv: Callable[[str], bool] | None = None) -> str:
+def read_text(argument: str, encoding: str = "UTF-8", way_out: str = "Save it as UTF-8") -> str:
     """The text that an argument stands for, without a byte-order mark.
 
-    :param may_be_csv: whether a text is CSV, which Excel saves in the encoding of Windows
+    :param way_out: what to do about a file in another encoding
     """
-    if argument != "-" and not argument.startswith("@"):
+    if not _is_file(argument):
         return argument.removeprefix("\ufeff")
     source, content = source_of(argument), _read_bytes(argument)
     if content.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         raise ValueError(f"{source} is a workbook or an archive; save it as CSV")
     try:
-        return content.decode(encoding or json.detect_encoding(content)).removeprefix("\ufeff")
+        return decode(content, encoding)
     except LookupError:
         raise ValueError(
             f"--encoding {encoding}: unknown encoding; use a name such as utf-8, cp1250 or shift_jis"
         ) from None
-    except UnicodeDecodeError as error:
-        with suppress(UnicodeDecodeError):
-            is_undeclared = not encoding and json.detect_encoding(content) == "utf-8"
-            if may_be_csv and is_undeclared and may_be_csv(text := content.decode("cp1252")):
-                log.warning("%s is not UTF-8, and is read as Windows-1252. If that is wrong, use --encoding.", source)
-                return text
-        way_out = "Save it as UTF-8" + (", or use --encoding" if may_be_csv else "")
-        raise ValueError(
-            f"{source} is not {encoding or 'UTF-8 or UTF-16'} text: {error.reason} at byte {error.start}. {way_out}"
-        ) from None
+    except ValueError as error:
+        raise ValueError(f"{source} {error}. {way_out}") from None
+
+
+def _is_file(argument: str) -> bool:
+    return argument == "-" or argument.startswith("@")
 
 
 def _read_bytes(argument: str) -> bytearray:
@@ -104,12 +98,7 @@ def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
         try:
             document, end = decoder.raw_decode(text, start)
         except (json.JSONDecodeError, RecursionError) as error:
-            if isinstance(error, json.JSONDecodeError) and (kind := _not_json(text, error.pos)):
-                raise ValueError(
-                    f"line {error.lineno} of {source} has {kind}, which JSON does not allow; remove it"
-                ) from None
-            problem = f"{error} in {describe(text[start:].splitlines()[0], 60)}"
-            raise ValueError(f"the config in {source} is not JSON ({problem}); {allowed}") from None
+            raise ValueError(f"the config in {source} is not JSON ({_problem(error)}); {allowed}") from None
         except ValueError as error:
             raise ValueError(f"the config in line {_line(text, start)} of {source}: {error}") from None
         for config in document if isinstance(document, list) else [document]:
@@ -122,14 +111,32 @@ def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
     return configs
 
 
-def read_value(argument: str) -> str:
+def _problem(error: Exception) -> str:
+    if not isinstance(error, json.JSONDecodeError):
+        return str(error)
+    if kind := _not_json(error.doc, error.pos):
+        return f"line {error.lineno} has {kind}; remove it"
+    if error.doc.startswith(("}", "]"), error.pos) and error.doc[: error.pos].rstrip().endswith(","):
+        return f"a trailing comma comes before the bracket in line {error.lineno}; remove it"
+    line = error.doc[error.pos - error.colno + 1 :].partition("\n")[0]
+    return f"{error} in {describe(line, 60)}"
+
+
+def read_value(argument: str, as_text: bool) -> str:
     """A key's value as JSON text. JSON stays as it was written, so that 1.10 does not become 1.1."""
-    text = read_text(argument)
+    text, source = read_text(argument), source_of(argument)
+    if as_text:
+        return json.dumps(text)
+    if _is_file(argument) and not text.strip():
+        raise ValueError(f"{source} is empty; expected JSON or text. To store an empty text, add --text")
     try:
-        json.loads(text, parse_constant=_refuse)
+        json.loads(text, object_pairs_hook=_object, parse_int=str, parse_constant=_refuse)
     except (ValueError, RecursionError) as error:
-        if text.lstrip().startswith(("{", "[")):
-            log.warning("The value in %s is not JSON (%s), so it is stored as text.", source_of(argument), error)
+        is_named_json = argument.startswith("@") and argument.lower().endswith(".json")
+        if is_named_json or looks_like_json(_BLOCK_COMMENT.sub("", text).splitlines()):
+            raise ValueError(
+                f"the value in {source} is not JSON ({_problem(error)}). Correct it, or store it as text with --text"
+            ) from None
         return json.dumps(text)
     return text
 
@@ -168,4 +175,4 @@ def _skip_blanks(text: str, position: int) -> int:
 
 
 def _refuse(constant: str) -> None:
-    raise ValueError(f"{constant} is not JSON")
+    raise ValueError(f"it has {constant}; use a finite number, null or a string")

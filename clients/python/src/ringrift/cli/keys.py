@@ -25,6 +25,7 @@ def add_to(commands: Any) -> None:
     )
     put.add_argument("key")
     put.add_argument("value", help="JSON or plain text; - reads standard input, and @FILE reads a file")
+    put.add_argument("--text", action="store_true", help="store the value as text, even if it looks like JSON")
     deleting = asks("DELETE", _path, lambda _: "", query=lambda it: {"if_version": it.if_version})
     delete = add_command(actions, "delete", "Delete a key", deleting)
     delete.add_argument("key")
@@ -42,7 +43,7 @@ def _path(parsed: Arguments) -> str:
 
 def _body(parsed: Arguments) -> bytes:
     condition = "" if parsed.if_version is None else f', "if_version": {parsed.if_version}'
-    return f'{{"value": {read_value(parsed.value)}{condition}}}'.encode(errors="backslashreplace")
+    return f'{{"value": {read_value(parsed.value, parsed.text)}{condition}}}'.encode(errors="backslashreplace")
 
 
 async def _list(client: AsyncClient, parsed: Arguments) -> dict[str, Any]:

@@ -53,15 +53,15 @@ def read_csv(
         text, delimiter = "\n" + text[declared.end() :], delimiter or declared[1]
     delimiter = delimiter or _delimiter(text) or ","
     try:
-        (line, header), *rows = _without_title(list(_rows(text, delimiter, strict=True)), source)
+        (line, header), *rows = _without_title(list(_rows(text, delimiter, strict=True)), source, as_text)
         columns = _columns(line, header, rows, source)
         if unknown := [name for name in as_text if name not in columns]:
             raise ValueError(f"--text {unknown[0]} names no column; the columns are {', '.join(columns)}")
         rows = _without_repeated_header(header, rows, source)
         if not rows:
             raise ValueError("it has a header, but no rows")
-        if _TOTAL.fullmatch(rows[-1][1][0].strip()):
-            log.warning("%s: line %d looks like a row of totals, but it becomes a work item too.", source, rows[-1][0])
+        if header[0].strip() not in as_text:
+            _refuse_totals(header[0].strip(), rows[-1])
         cells: dict[str, Column] = {
             name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()
         }
@@ -91,6 +91,15 @@ def _rows(text: str, delimiter: str, strict: bool) -> Iterator[Row]:
     except csv.Error as error:
         if strict:
             raise ValueError(f"line {line} is not CSV ({error}); check its quotes") from None
+
+
+def _refuse_totals(first_column: str, last: Row) -> None:
+    line, (label, *cells) = last
+    if _TOTAL.fullmatch(label.strip()) and any(is_numeric(cell.strip()) for cell in cells):
+        raise ValueError(
+            f"line {line} begins with {label!r}, like a row of totals. "
+            f"Delete it, or confirm that it is a work item with --text {shlex.quote(first_column)}"
+        )
 
 
 def _indents(text: str, delimiter: str) -> dict[int, dict[int, int]]:
@@ -155,7 +164,7 @@ def _delimiter(text: str) -> str | None:
     return max(shares, key=shares.__getitem__, default=None)
 
 
-def _without_title(rows: list[Row], source: str) -> list[Row]:
+def _without_title(rows: list[Row], source: str, as_text: Sequence[str]) -> list[Row]:
     """A title fills only the first cell of its row. The row is padded like the others, or a blank one follows."""
     if not rows:
         raise ValueError("it is empty; expected a header and a row for each work item")
@@ -165,12 +174,10 @@ def _without_title(rows: list[Row], source: str) -> list[Row]:
     first = next((index for index, (_, cells) in enumerate(rows) if any(map(str.strip, cells[1:]))), 0)
     if first == 0:
         is_set_apart = len(rows) > 1 and rows[1][0] > top_line + 1
-        if not any(rows[0][1][1:]) and (is_set_apart or top.startswith("#")):
-            log.warning(
-                "%s: %s in line %d is read as the column's name. If it is a title, delete it.",
-                source,
-                describe(top, 40),
-                top_line,
+        if not any(rows[0][1][1:]) and (is_set_apart or top.startswith("#")) and top.strip() not in as_text:
+            raise ValueError(
+                f"line {top_line} has {describe(top, 40)}, which may be a title or the column's name. Delete a title. "
+                f"After a name, delete any empty line, or keep the column as text with --text {shlex.quote(top.strip())}"
             )
         return rows
     line, cells = rows[first - 1]
@@ -195,13 +202,18 @@ def _columns(line: int, header: list[str], rows: list[Row], source: str) -> dict
         if name:
             columns[name] = index
         elif filled := next(((at, cells[index]) for at, cells in rows if _cell(cells, index).strip()), None):
-            if index > 0 or not all(cells[0].isdecimal() for _, cells in rows):
+            if index > 0 or not _are_row_numbers([cells[0] for _, cells in rows]):
                 raise ValueError(
                     f"line {filled[0]} has {describe(filled[1], 40)} in column {index + 1}, which line {line} does not name. "
-                    "Name the column, or quote cells that contain a delimiter"
+                    "Name the column, delete any rows above the header, or quote cells that contain a delimiter"
                 )
             log.warning("%s: the first column has no name, and is skipped as row numbers.", source)
     return columns
+
+
+def _are_row_numbers(cells: list[str]) -> bool:
+    """pandas counts from 0, and R from 1. Any other numbers may be ids."""
+    return any(cells == [str(start + index) for index in range(len(cells))] for start in (0, 1))
 
 
 def _cell(cells: list[str], index: int) -> str:

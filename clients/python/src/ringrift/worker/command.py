@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-import codecs
 import json
 import os
 import re
 import shlex
 import tempfile
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..decoding import decode
 from ..suspension import SUSPENDED_FILE_VARIABLE
 from ..values import as_progress, cut, encode
 from .handle import Work
@@ -24,6 +23,7 @@ from .supervised import SupervisedExecution
 
 _PROGRESS_POLL_SECONDS = 0.5
 _MAX_PROGRESS_FILE_BYTES = 1 << 20
+_CONTINUATION_BYTES = bytes(range(0x80, 0xC0))
 # Linux refuses to start a program with a variable of more than 128 KiB.
 _MAX_VARIABLE_BYTES = 100_000
 
@@ -76,7 +76,7 @@ class CommandExecution(SupervisedExecution):
             status = asyncio.create_task(self._finish(tree))
             while not status.done():
                 await asyncio.wait([status], timeout=_PROGRESS_POLL_SECONDS)
-                self._read_progress(progress)
+                self._read_progress(progress, is_complete=status.done() and status.result() == 0)
                 tree.note_handler()
             if self._refused_progress is not None:
                 return Outcome("failed", error=self._refused_progress)
@@ -86,20 +86,15 @@ class CommandExecution(SupervisedExecution):
             outcome = self._outcome(status.result(), result)
             return Outcome.suspended(outcome.error) if outcome.kind == "failed" and suspended.exists() else outcome
 
-    def _read_progress(self, file: Path) -> None:
-        with suppress(OSError), file.open("rb") as opened:
-            opened.seek(max(0, os.fstat(opened.fileno()).st_size - _MAX_PROGRESS_FILE_BYTES))
-            content = _decode(opened.read(_MAX_PROGRESS_FILE_BYTES)).strip()
+    def _read_progress(self, file: Path, is_complete: bool) -> None:
+        try:
+            content = _read_end(file, is_complete).strip()
             if content not in ("", self._progress_content):
                 self._progress_content = content
                 value = _json_or_text(content)
                 if isinstance(value, str):  # The command may append a line for each report, or redraw a bar.
                     value = _json_or_text(re.split(r"[\r\n]", content)[-1])
-                self._report_progress(value)
-
-    def _report_progress(self, value: Any) -> None:
-        try:
-            self._work._set_progress(as_progress(value))
+                self._work._set_progress(as_progress(value))
         except ValueError as refused:
             if self._refused_progress is None:
                 self._refused_progress = f"RINGRIFT_WORK_PROGRESS_FILE: {refused}"
@@ -116,13 +111,25 @@ class CommandExecution(SupervisedExecution):
             return Outcome("completed")
         if (size := result.stat().st_size) > MAX_RESULT_BYTES:
             return Outcome.too_large(size)
-        return Outcome.of_result(_json_or_text(_decode(result.read_bytes())) if size else None)
+        try:
+            content = decode(result.read_bytes())
+        except ValueError as error:
+            return Outcome("fatal", error=f"RINGRIFT_WORK_RESULT_FILE {error}. Write it as UTF-8.")
+        return Outcome.of_result(_json_or_text(content) if size else None)
 
 
-def _decode(content: bytes) -> str:
-    """Reads UTF-8, or what a byte order mark names. An invalid byte does not spoil the rest."""
-    wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return content.decode(json.detect_encoding(content) if wide else "utf-8-sig", errors="replace")
+def _read_end(file: Path, is_complete: bool) -> str:
+    """The end of a progress file, which is empty if there is no such file."""
+    try:
+        with file.open("rb") as opened:
+            start = opened.seek(max(0, os.fstat(opened.fileno()).st_size - _MAX_PROGRESS_FILE_BYTES))
+            content = opened.read(_MAX_PROGRESS_FILE_BYTES)
+        # The cut may be within a character.
+        return decode(content.lstrip(_CONTINUATION_BYTES) if start else content, is_complete=is_complete)
+    except OSError:
+        return ""
+    except ValueError as error:
+        raise ValueError(f"The progress {error}. Write it as UTF-8.") from None
 
 
 def _json_or_text(content: str) -> Any:
