@@ -186,17 +186,7 @@ public final class KubeApi implements AutoCloseable {
         Awaitility.await("the CRD is served")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> isServed(RingRiftCluster.class) && (!hasPools() || isServed(RingRiftPool.class)));
-    }
-
-    /** Released versions have no pools. */
-    private boolean hasPools() {
-        return client.apiextensions()
-                        .v1()
-                        .customResourceDefinitions()
-                        .withName(HasMetadata.getFullResourceName(RingRiftPool.class))
-                        .get()
-                != null;
+                .until(() -> isServed(RingRiftCluster.class) && isServed(RingRiftPool.class));
     }
 
     private boolean isServed(Class<? extends HasMetadata> type) {
