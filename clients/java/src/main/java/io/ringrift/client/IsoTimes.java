@@ -16,12 +16,15 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Year;
+import java.util.Date;
 import java.util.regex.Pattern;
 
 /**
@@ -31,11 +34,13 @@ import java.util.regex.Pattern;
  * values are ISO 8601 whatever that annotation says.
  */
 final class IsoTimes {
-    /** It is compared by name, because a runtime may lack the module {@code java.sql}. */
+    // These are compared by name, because a runtime may lack the module java.sql.
     private static final String SQL_DATE = "java.sql.Date";
+    private static final String SQL_TIMESTAMP = "java.sql.Timestamp";
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
     private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final Pattern BEYOND_MILLIS = Pattern.compile(DAY + "T[\\d:]{8}\\.\\d{4,9}(Z|[-+]\\d\\d:\\d\\d)");
 
     private IsoTimes() {}
 
@@ -54,6 +59,9 @@ final class IsoTimes {
         @SuppressWarnings("unchecked") // Jackson passes only values of the bean's class.
         public JsonSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription bean, JsonSerializer<?> standard) {
+            if (bean.getBeanClass().getName().equals(SQL_TIMESTAMP)) {
+                return new TimestampWriter(standard);
+            }
             return isJavaTime(bean.getBeanClass()) ? new TimeWriter((JsonSerializer<Object>) standard) : standard;
         }
 
@@ -79,13 +87,35 @@ final class IsoTimes {
         }
     }
 
+    /** Jackson would cut off the microseconds that a database has returned. */
+    private static final class TimestampWriter extends JsonSerializer<Date> implements ContextualSerializer {
+        private final JsonSerializer<?> standard;
+
+        TimestampWriter(JsonSerializer<?> standard) {
+            this.standard = standard;
+        }
+
+        @Override
+        public JsonSerializer<?> createContextual(SerializerProvider provider, BeanProperty field)
+                throws JsonMappingException {
+            // Jackson returns another serializer only for a field with a format of its own.
+            JsonSerializer<?> formatted = provider.handleSecondaryContextualization(standard, field);
+            return formatted.equals(standard) ? this : formatted;
+        }
+
+        @Override
+        public void serialize(Date time, JsonGenerator out, SerializerProvider provider) throws IOException {
+            out.writeString(time.toInstant().toString());
+        }
+    }
+
     private static final class Readers extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> standard) {
             Class<?> type = bean.getBeanClass();
-            if (type.getName().equals(SQL_DATE)) {
-                return new SqlDateReader(standard);
+            if (type.getName().equals(SQL_DATE) || type.getName().equals(SQL_TIMESTAMP)) {
+                return new SqlReader(standard);
             }
             return isJavaTime(type) ? new TimeReader(type, standard) : standard;
         }
@@ -131,15 +161,15 @@ final class IsoTimes {
         }
     }
 
-    /** Jackson writes the day in the local time zone, but would read it in UTC. */
-    private static final class SqlDateReader extends DelegatingDeserializer {
-        SqlDateReader(JsonDeserializer<?> standard) {
+    /** Jackson would read a local day in UTC, and a timestamp only to the millisecond. */
+    private static final class SqlReader extends DelegatingDeserializer {
+        SqlReader(JsonDeserializer<?> standard) {
             super(standard);
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
-            return new SqlDateReader(standard);
+            return new SqlReader(standard);
         }
 
         @Override
@@ -154,6 +184,11 @@ final class IsoTimes {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            if (handledType().getName().equals(SQL_TIMESTAMP)) {
+                return BEYOND_MILLIS.matcher(in.getText()).matches()
+                        ? java.sql.Timestamp.from(context.readValue(in, Instant.class))
+                        : super.deserialize(in, context);
+            }
             return DAY.matcher(in.getText()).matches()
                     ? java.sql.Date.valueOf(context.readValue(in, LocalDate.class))
                     : super.deserialize(in, context);

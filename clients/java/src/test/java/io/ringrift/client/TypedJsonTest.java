@@ -48,6 +48,10 @@ class TypedJsonTest {
     private record Formatted(
             @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, ZoneId zone) {}
 
+    private record Stamped(
+            @JsonFormat(pattern = "dd.MM.yyyy") Timestamp day,
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Timestamp millis) {}
+
     private record Invoice(java.sql.Date due, Map<java.sql.Date, Integer> paid) {
         static Invoice of(String day) {
             return new Invoice(java.sql.Date.valueOf(day), Map.of(java.sql.Date.valueOf(day), 1));
@@ -102,7 +106,11 @@ class TypedJsonTest {
                 arguments(Year.of(2026), "'2026'", "'2026'"),
                 arguments(Month.MARCH, "'MARCH'", "'MARCH'"),
                 arguments(Date.from(Instant.ofEpochMilli(5)), "'1970-01-01T00:00:00.005+00:00'", "5"),
-                arguments(new Timestamp(5), "'1970-01-01T00:00:00.005+00:00'", "5"),
+                arguments(new Timestamp(5), "'1970-01-01T00:00:00.005Z'", "5"),
+                arguments(
+                        new Stamped(new Timestamp(0), new Timestamp(5)),
+                        "{'day':'01.01.1970','millis':5}",
+                        "{'day':'01.01.1970','millis':5}"),
                 arguments(
                         new Formatted(LocalDate.of(2026, 3, 1), ZoneId.of("Europe/Oslo")),
                         "{'day':'2026-03-01','zone':'Europe/Oslo'}",
@@ -117,6 +125,16 @@ class TypedJsonTest {
                 .isEqualTo(value);
         assertThat((Object) item("'config': " + released).configAs(value.getClass()))
                 .isEqualTo(value);
+    }
+
+    @Test
+    void aTimestampKeepsItsNanoseconds() throws IOException {
+        Timestamp time = Timestamp.from(Instant.parse("2026-03-01T10:00:00.123456789Z"));
+
+        assertThat(item("'config': " + Json.tree(time)).configAs(Timestamp.class))
+                .isEqualTo(time);
+        assertThat(item("'config': '2026-03-01T12:00:00.123456789+02:00'").configAs(Timestamp.class))
+                .isEqualTo(time);
     }
 
     @ParameterizedTest
