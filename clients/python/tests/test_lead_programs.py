@@ -308,18 +308,14 @@ def test_one_process_runs_under_a_name_and_another_takes_over(programs: Programs
     programs.marked("second")
 
 
-@pytest.mark.long
-def test_a_command_that_leaves_a_process_behind_does_not_release_its_successor(
-    programs: Programs, own_agent: str
-) -> None:
-    def run(script: str) -> Program:
-        return programs.start(*RINGRIFT, "lead", "--", "sh", "-c", script, RINGRIFT_URL=own_agent)
+@pytest.mark.parametrize("daemon", ["sleep 600", "(trap '' TERM; exec sleep 600)"])
+def test_a_process_that_a_command_leaves_behind_ends_with_its_leadership(programs: Programs, daemon: str) -> None:
+    script = MARK + f"{daemon} & mark daemon $!; exit 3"
+    guard = programs.start(*RINGRIFT, "lead", "--fenced", "--grace=0.2", "--", "sh", "-c", script)
 
-    first = run("(sleep 4; touch ended) &")
-
-    assert first.wait(60) == 0
-    assert run("test -e ended").wait(60) == 0
-    assert "left background processes" in first.output()
+    assert guard.wait(60) == 3
+    assert not alive(programs.marked("daemon"))
+    assert "left background processes" in guard.output()
 
 
 @pytest.mark.long

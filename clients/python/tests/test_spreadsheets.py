@@ -66,6 +66,9 @@ def test_another_encoding_has_to_be_named(tmp_path: Path, capsys: pytest.Capture
         ("vero waar", "the same value"),
         ("3.9 3.10", "line 3 has '3.10'.*version.*--decimal"),
         ("3.10 3.11", "version"),
+        ("3.10 3.10", "version"),
+        ("TRUE auto FALSE", "line 3 has 'auto'.*neither TRUE nor FALSE"),
+        ("x a y", "line 3 equals the header"),
         ("+48123456789 +4930123456", "plus"),
         ("-0500 +0100", "leading zeros"),
         ("01.10 12.30", "leading zeros"),
@@ -125,7 +128,7 @@ def test_what_could_be_misread_is_refused(text: str, problem: str) -> None:
 
 
 def test_a_cell_that_loses_its_type_to_its_column_is_named(caplog: pytest.LogCaptureFixture) -> None:
-    sheet = "warm,features,name,shard\nauto,sqrt,a,007\nFALSE,log2,b,12\nTRUE,0.5,c,13"
+    sheet = "warm,features,name,shard\nauto,sqrt,a,007\nFALSE,log2,b,12\nlate,0.5,c,13"
 
     assert read_csv(sheet, "") == read_csv(sheet, "", as_text=["warm", "features"])
 
@@ -151,7 +154,6 @@ def test_other_formats_are_not_taken_for_csv(text: str) -> None:
 @pytest.mark.parametrize(
     ("text", "values"),
     [
-        ("word\napple\nword\npear", ["apple", "word", "pear"]),
         ("word\n1\nword\n2", [1, 2]),
         ("word,n\napple,1\nword,n\npear,2", ["apple", "pear"]),
         ("word,kind\napple,a\n\ufeffword,kind\npear,b", ["apple", "pear"]),
@@ -177,10 +179,10 @@ def test_a_text_column_keeps_its_whitespace(text: str, code: str) -> None:
     assert [row["code"] for row in read_csv(text, "", as_text=["code"])] == [code]
 
 
-def test_an_indent_is_not_removed_in_silence(caplog: pytest.LogCaptureFixture) -> None:
-    assert read_csv("n, a,b\n 1, x,  y", "") == [{"n": 1, "a": "x", "b": "y"}]
-    [warning] = caplog.messages
-    assert "line 2" in warning and "--text b" in warning
+def test_an_indent_is_refused_but_padding_is_not() -> None:
+    with pytest.raises(ValueError, match=r"line 2 has '  y' in the column 'b'.*--text b$"):
+        read_csv("n, a,b\n 1, x,  y", "")
+    assert read_csv("n, a,b\n 1, x,  TRUE", "") == [{"n": 1, "a": "x", "b": True}]
 
 
 LINES = '{"a": 1, "b": 2}\n{"a": 3, "b": 4}\n'

@@ -50,12 +50,13 @@ class CellReader:
     def read(self, name: str, column: Column) -> list[Any]:
         """An empty cell is None."""
         filled = [(line, text) for line, cell in column if (text := _trimmed(cell))]
-        if all(_is_truth_value(text) for _, text in filled):
+        if all(is_truth_value(text) for _, text in filled):
             _refuse_merging(name, [(line, text.lower(), text.lower() in _TRUE) for line, text in filled])
             return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
         is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
         if is_code or 2 * sum(is_numeric(text) for _, text in filled) < len(filled):
             if not is_code:
+                _refuse_stray_text(name, filled)
                 _warn_if_mixed(name, filled)
             return [_text(cell) for _, cell in column]
         _refuse_codes(name, filled)
@@ -81,10 +82,10 @@ class CellReader:
         way_out = (
             "Set the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
         )
-        raise _refusal(name, line, text, problem, way_out)
+        raise refusal(name, line, text, problem, way_out)
 
 
-def _refusal(name: str, line: int, text: str, problem: str, way_out: str) -> ValueError:
+def refusal(name: str, line: int, text: str, problem: str, way_out: str) -> ValueError:
     return ValueError(
         f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
         f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
@@ -96,9 +97,9 @@ def _refuse_codes(name: str, filled: Column) -> None:
     has_negatives = any(text.startswith("-") for _, text in filled)
     for line, text in filled:
         if _PADDED.match(text) and is_numeric(text):
-            raise _refusal(name, line, text, "which would lose its leading zeros as a number", "Remove them,")
+            raise refusal(name, line, text, "which would lose its leading zeros as a number", "Remove them,")
         if text.startswith("+") and not has_negatives and is_numeric(text):
-            raise _refusal(name, line, text, "which would lose its plus as a number", "Remove the plus signs,")
+            raise refusal(name, line, text, "which would lose its plus as a number", "Remove the plus signs,")
 
 
 def _refuse_merging(name: str, cells: Iterable[tuple[int, str, float]]) -> None:
@@ -108,7 +109,7 @@ def _refuse_merging(name: str, cells: Iterable[tuple[int, str, float]]) -> None:
         other_line, other = first.setdefault(value, (line, text))
         if other != text:
             problem = f"which would become the same value as {describe(other, 40)} in line {other_line}"
-            raise _refusal(name, line, text, problem, "Write both alike,")
+            raise refusal(name, line, text, problem, "Write both alike,")
 
 
 def _refuse_versions(name: str, filled: Column) -> None:
@@ -120,16 +121,23 @@ def _refuse_versions(name: str, filled: Column) -> None:
     if len(versions) < len(filled):
         return
     places, majors = {len(found[2] or "") for found in versions}, {found[1] for found in versions}
-    is_one_series = len(majors) == 1 and majors != {"0"} and len({found[0] for found in versions}) > 1
+    is_one_series = len(majors) == 1 and majors != {"0"}
     if len(places) > 1 or is_one_series:
         problem = "which may be a version, and would lose its last zero as a number"
-        raise _refusal(name, *padded, problem, "Confirm numbers with --decimal .")
+        raise refusal(name, *padded, problem, "Confirm numbers with --decimal .")
+
+
+def _refuse_stray_text(name: str, filled: Column) -> None:
+    """One cell must not turn a column of truth values into text, because a job would take "FALSE" for true."""
+    others = [(line, text) for line, text in filled if not is_truth_value(text)]
+    if 2 * len(others) <= len(filled):
+        raise refusal(name, *others[0], "which is neither TRUE nor FALSE", "Correct or empty the cell,")
 
 
 def _warn_if_mixed(name: str, filled: Column) -> None:
-    """A job would take the text "FALSE" for true, and could not compute with the text "0.5"."""
+    """Among words, a number or a truth value is most likely a word too."""
     for line, text in filled:
-        if _is_truth_value(text) or is_numeric(text):
+        if is_truth_value(text) or is_numeric(text):
             log.warning(
                 "The column %r has text, so %s in line %d arrives as text too. "
                 "For mixed types use JSON Lines; to confirm text, use --text %s",
@@ -141,7 +149,7 @@ def _warn_if_mixed(name: str, filled: Column) -> None:
             return
 
 
-def _is_truth_value(text: str) -> bool:
+def is_truth_value(text: str) -> bool:
     return text.lower() in _TRUE or text.lower() in _FALSE
 
 

@@ -76,7 +76,7 @@ async def _guard(
 ) -> int | None:
     """Returns the command's status as a shell has it, or None if it had to be stopped because `lost` returned.
 
-    :param watch: is told if none of the command's processes is left
+    :param watch: is told when none of the command's processes is left; without it, they may outlive the command
     """
     loop = asyncio.get_running_loop()
     signals: list[int] = []
@@ -99,10 +99,13 @@ async def _guard(
             log.error("The command did not stop in time (--grace=%g), and was killed.", grace)
         if watch is not None:
             await asyncio.wait([tree.gone], timeout=_EXIT_SECONDS)
-            if tree.gone.done():
-                watch.ended()
-            else:
-                log.warning("The command left background processes, which will not be stopped when leadership moves.")
+            if not tree.gone.done():
+                log.warning(
+                    "The command left background processes. They are stopped, because another pod may lead next. "
+                    "To keep a program running, start it in the foreground."
+                )
+                await tree.stop(left)
+            watch.ended()
         tree.detach()
         await tree.gone
     if stopped and not signals:

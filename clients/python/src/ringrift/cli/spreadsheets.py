@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..values import describe
-from .cells import CellReader, Column, is_numeric
+from .cells import CellReader, Column, is_numeric, is_truth_value, refusal
 from .inputs import FENCES, looks_like_json
 
 Row = tuple[int, list[str]]
@@ -57,7 +57,7 @@ def read_csv(
         columns = _columns(line, header, rows, source)
         if unknown := [name for name in as_text if name not in columns]:
             raise ValueError(f"--text {unknown[0]} names no column; the columns are {', '.join(columns)}")
-        rows = _without_repeated_header(header, rows, source)
+        rows = _without_repeated_header(header, rows, source, as_text)
         if not rows:
             raise ValueError("it has a header, but no rows")
         if header[0].strip() not in as_text:
@@ -119,24 +119,26 @@ def _indented(name: str, column: Column, indents: dict[int, int], header_line: i
     padding = indents.get(header_line, 0)
     if is_text:
         return [(line, " " * (indents.get(line, 0) - padding) + cell) for line, cell in column]
-    if trimmed := [line for line, cell in column if indents.get(line, 0) > padding and cell and not is_numeric(cell)]:
-        log.warning(
-            "Leading spaces in the column %r are removed, first in line %d. To keep them, use --text %s",
-            name,
-            trimmed[0],
-            shlex.quote(name),
-        )
+    for line, cell in column:
+        indent, text = indents.get(line, 0) - padding, cell.strip()
+        if indent > 0 and text and not is_numeric(text) and not is_truth_value(text):
+            raise refusal(name, line, " " * indent + cell, "which would lose its leading spaces", "Remove them,")
     return column
 
 
-def _without_repeated_header(header: list[str], rows: list[Row], source: str) -> list[Row]:
+def _without_repeated_header(header: list[str], rows: list[Row], source: str, as_text: Sequence[str]) -> list[Row]:
     """Concatenated files repeat their header. But in a single column of text, the same word may well be a value."""
     repeats = {line for line, cells in rows if cells[1:] == header[1:] and cells[0].lstrip("\ufeff") == header[0]}
     if not repeats:
         return rows
     others = [row for row in rows if row[0] not in repeats]
     if sum(map(bool, header)) == 1 and not (others and all(is_numeric(cells[0]) for _, cells in others)):
-        log.warning("%s: line %d equals the header, and becomes a work item too.", source, min(repeats))
+        name = "".join(header).strip()
+        if name not in as_text:
+            raise ValueError(
+                f"line {min(repeats)} equals the header. "
+                f"Delete it, or confirm that it is a work item with --text {shlex.quote(name)}"
+            )
         return rows
     log.warning(
         "%s: skipped %d repeated header row(s), first in line %d. To submit such a row, use JSON Lines.",
