@@ -455,6 +455,7 @@ public final class FakeAgent implements AutoCloseable {
                                         new JsonObject()
                                                 .put("swim_fallback_active", false)
                                                 .put("raft_fallback_active", bully)))
+                .put("pools", JsonArray.of())
                 .put("peers", others);
     }
 }
