@@ -122,7 +122,7 @@ def modes(stage: int) -> dict[str, str]:
 
 
 class Cluster:
-    """Agents, each a voter."""
+    """Agents, by default each a voter."""
 
     def __init__(
         self,
@@ -132,6 +132,7 @@ class Cluster:
         profile: str = "default",
         name: str = "n",
         stage: int = 4,
+        voters: int | None = None,
     ) -> None:
         """:param other_jars: what the last of them run instead"""
         jars = [JAR] * (size - len(other_jars)) + list(other_jars)
@@ -141,7 +142,7 @@ class Cluster:
             "RINGRIFT_PEERS": ",".join(f"{node}=127.0.0.1:{own[0]}" for node, own in zip(nodes, ports, strict=True)),
             **modes(stage),
             "RINGRIFT_RAFT_PROFILE": profile,
-            "RAFT_VOTERS": ",".join(nodes),
+            "RAFT_VOTERS": ",".join(nodes[:voters]),
             "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN,
         }
         self.agents = [

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import pickle
 import pprint
+import re
 import signal
 import subprocess
 import sys
@@ -16,6 +17,7 @@ from ringrift.testing import run
 from ringrift.values import plain
 from ringrift.worker.outcome import Outcome
 
+from .agents import until
 from .programs import working
 
 
@@ -106,3 +108,38 @@ def test_a_programs_progress_that_is_too_large_fails_its_attempt(client, program
     ended = client.work.wait(item, 60)
     assert (ended.status, ended.progress) == ("failed", None)
     assert "has 5002 bytes of JSON and may have 4000" in ended.error
+
+
+_JOB = """
+    def job(work):
+        name = work.config["name"]
+        mark(name)
+        while not os.path.exists(f"end-{name}"):
+            time.sleep(0.01)
+        print(name)
+        return name
+    """
+_SCRIPT = """name=$(cut -d '"' -f 4 "$RINGRIFT_WORK_CONFIG_FILE"); mark $name
+    until [ -e end-$name ]; do sleep 0.05; done
+    echo $name; echo "\\"$name\\"" > "$RINGRIFT_WORK_RESULT_FILE"
+    """
+
+
+@pytest.mark.parametrize("is_command", [False, True], ids=["function", "command"])
+def test_an_old_job_neither_completes_nor_prints_for_a_new_item_with_its_id(client, programs, work_type, is_command):
+    worker = programs.run(_SCRIPT, "--at-once", "2") if is_command else programs.worker(_JOB, options="at_once=2")
+    # With so few heartbeats, the old job returns before it learns of its end.
+    options = {"work_id": work_type, "max_attempts": 1, "heartbeat_seconds": 600}
+    client.work.submit(work_type, {"name": "old"}, timeout_seconds=2, **options)
+    assert client.work.wait(work_type, 60).status == "failed"
+    client.work.delete(work_type)
+    client.work.submit(work_type, {"name": "new"}, **options)
+    until("the new job", lambda: client.work.get(work_type).status == "running")
+
+    (programs.directory / "end-old").touch()
+    until("the end of the old job", lambda: re.search("came too late|stopped after|completed in", worker.output()))
+    (programs.directory / "end-new").touch()
+
+    assert client.work.wait(work_type, 60).result == "new"
+    until("the output", lambda: "new" in client.work.logs(work_type))
+    assert client.work.logs(work_type) == "new\n"

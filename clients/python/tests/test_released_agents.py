@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 import ringrift
+from ringrift.model import read
+from ringrift.worker.claim import Claim
 
 from .agents import RELEASED_JAR, TOKEN, Cluster, until
 from .programs import working
@@ -59,3 +61,24 @@ def test_work_locks_and_keys_at_a_released_agent(tmp_path: Path, size: int) -> N
 
         after = client.work.get(interrupted.work_id)
         assert (after.status, after.interruptions) == ("pending", 1)
+
+
+@pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+def test_reports_keep_their_submission_beside_a_released_agent_that_is_no_voter(tmp_path: Path) -> None:
+    with (
+        Cluster(tmp_path, 2, [Path(RELEASED_JAR)], profile="throttled", voters=1).running() as mixed,
+        ringrift.Client(mixed.agents[0].url, token=TOKEN) as new,
+        ringrift.Client(mixed.agents[1].url, token=TOKEN) as old,
+        ringrift.Client(f"{mixed.agents[1].url},{mixed.agents[0].url}", token=TOKEN) as both,
+    ):
+        old.work.submit("moved", work_id="moved")
+        [document] = new.request("POST", "/work/claim", body={"node_id": "w"})["items"]
+        item = read(ringrift.WorkItem, document)
+        assert item.submission is not None
+
+        both._portal.call(lambda inside: Claim(inside.transport.request, "w", item).complete_and_claim(7, ["moved"]))
+        assert old.work.get("moved").result == 7
+
+        old.worker("stays")(lambda work: work.config["n"])
+        with working(old):
+            assert list(old.work.map("stays", [{"n": n} for n in range(20)])) == list(range(20))

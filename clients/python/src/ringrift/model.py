@@ -145,6 +145,7 @@ class WorkItem:
     :ivar history: its first and its latest attempts, eight at most
     :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
     :ivar sweep: the name of its sweep, in which it has a `number`
+    :ivar submission: tells it from other items with its id; only the worker that claims it gets this
     """
 
     work_id: str
@@ -173,6 +174,7 @@ class WorkItem:
     submitted_by: str | None = None
     sweep: str | None = None
     number: int | None = None
+    submission: int | None = None
 
     def __post_init__(self) -> None:
         if self.history != ():
@@ -201,6 +203,12 @@ def with_result_or_error(item: WorkItem) -> WorkItem:
 
 
 WorkId = str | WorkItem
+
+
+def claim_fields(item: WorkItem, node_id: str) -> dict[str, Any]:
+    """What every report repeats of its claim, so that it cannot count for another attempt or item."""
+    fields = {"node_id": node_id, "attempt": item.last_attempt}
+    return fields if item.submission is None else {**fields, "submission": item.submission}
 
 
 def id_of(item: WorkId) -> str:

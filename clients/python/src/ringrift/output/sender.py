@@ -12,8 +12,9 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 
+from ..answers import awaits_upgrade
 from ..errors import ApiError, Overloaded, RaftDisabled, RingRiftError
-from ..model import WorkItem
+from ..model import WorkItem, claim_fields
 from ..portal import Portal
 from ..switches import is_on
 from ..transport import Transport, segment
@@ -200,8 +201,7 @@ class OutputSender:
     async def post(self, item: WorkItem, message: Message) -> None:
         path = f"/work/{segment(item.work_id)}/output"
         body = {
-            "node_id": self._node_id,
-            "attempt": item.last_attempt,
+            **claim_fields(item, self._node_id),
             "offset": message.offset,
             "text": message.data.decode(),
             "last": message.last,
@@ -212,7 +212,7 @@ class OutputSender:
             self.is_suspended = isinstance(error, RaftDisabled)
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
             is_refused = isinstance(error, ApiError) and error.status < 500 and error.status != 429
-            if is_refused and not self._portal.inside.is_outage(error):
+            if is_refused and not (self._portal.inside.is_outage(error) or awaits_upgrade(error)):
                 raise _Unwanted from error  # For example, the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise

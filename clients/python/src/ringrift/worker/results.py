@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ..model import WorkItem
+from ..model import WorkItem, claim_fields
 from ..transport import Request
 from ..values import encode
 
@@ -60,7 +60,7 @@ class ResultBatcher:
         if len(encode([item.config, result])) > _MAX_BYTES:
             self.on_alone()
             return None
-        report = {"work_id": item.work_id, "node_id": self.node_id, "attempt": item.last_attempt, "result": result}
+        report = {"work_id": item.work_id, **claim_fields(item, self.node_id), "result": result}
         waiting = _Waiting(report, types, asyncio.get_running_loop().create_future())
         self._waiting.append(waiting)
         if self._is_filled():

@@ -138,6 +138,33 @@ class JavaClientIT {
     }
 
     @Test
+    void anOldClaimCannotReportForANewItemWithItsId() {
+        var work = client("n-0").work();
+        NewWork reused = NewWork.of("reused").id("reused").maxAttempts(1);
+        work.submit(reused.heartbeat(Duration.ofSeconds(2)));
+        WorkItem old =
+                work.start(work.claim(List.of("reused"), 1, Duration.ZERO).getFirst());
+        work.await("reused", PATIENCE);
+        work.delete("reused");
+        work.submit(reused.heartbeat(Duration.ofMinutes(5)));
+        WorkItem present =
+                work.start(work.claim(List.of("reused"), 1, Duration.ZERO).getFirst());
+
+        List<Runnable> reports = List.of(
+                () -> work.start(old),
+                () -> work.heartbeat(old, "old"),
+                () -> work.complete(old, "old"),
+                () -> work.completeAndClaim(old, "old", List.of("reused")),
+                () -> work.fail(old, WorkFailure.forGood("old")),
+                () -> work.release(old));
+        assertThat(reports)
+                .allSatisfy(report -> assertThatExceptionOfType(ApiException.class)
+                        .isThrownBy(report::run)
+                        .withMessageContaining("the id was submitted again"));
+        assertThat(work.complete(present, "new").result().asText()).isEqualTo("new");
+    }
+
+    @Test
     void workThatIsCancelledIsInterruptedAndEnds() {
         RingRift client = client("n-0");
         CompletableFuture<String> why = new CompletableFuture<>();
@@ -188,8 +215,11 @@ class JavaClientIT {
             }
             assertThat(results).containsExactly(12, 6);
 
-            assertThat(sweep.asCompleted(configs).map(item -> item.result().asInt()))
-                    .containsExactlyInAnyOrder(12, 6, 0, 3);
+            assertThat(sweep.asCompleted(configs)
+                            .map(item -> item.status().equals("completed")
+                                    ? item.result().asText()
+                                    : item.status()))
+                    .containsExactlyInAnyOrder("12", "6", "failed", "3");
             assertThat(ran).hasSize(4).doesNotHaveDuplicates();
             assertThatExceptionOfType(ApiException.class)
                     .isThrownBy(() -> sweep.map(List.of(Map.of("n", 7))).toList())

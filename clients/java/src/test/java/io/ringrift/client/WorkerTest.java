@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WorkerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ITEM =
-            "{\"work_id\": \"w\", \"work_type\": \"t\", \"config\": {}, \"status\": \"claimed\", \"attempt\": 2, \"claimed_by\": \"n-0\", \"created_at\": \"2030-01-02T03:04:05.678Z\", \"heartbeat_seconds\": 1}";
+            "{\"work_id\": \"w\", \"work_type\": \"t\", \"config\": {}, \"status\": \"claimed\", \"attempt\": 2, \"submission\": 77, \"claimed_by\": \"n-0\", \"created_at\": \"2030-01-02T03:04:05.678Z\", \"heartbeat_seconds\": 1}";
     private static final Answer DONE = Answer.ok("{\"work_id\": \"w\", \"pending\": 0}");
 
     /** Gives one piece of work, and lets further claims wait. */
@@ -66,6 +66,7 @@ class WorkerTest {
             JsonNode said = said(agent, step);
             assertThat(said.path("node_id").asText()).isEqualTo("n-0");
             assertThat(said.path("attempt").asInt()).isEqualTo(2);
+            assertThat(said.path("submission").asInt()).isEqualTo(77);
             return said;
         }
     }
@@ -107,6 +108,21 @@ class WorkerTest {
                     .untilAsserted(() -> assertThat(agent.asked())
                             .filteredOn(asked -> isStep(asked, "complete"))
                             .hasSize(3));
+        }
+    }
+
+    @Test
+    void aReportThatAnOlderAgentRefusesIsRepeatedWithItsSubmission() throws IOException {
+        Semaphore refusals = new Semaphore(2);
+        Answer unknown = new Answer(400, """
+                {"error": "Field submission is not known.", "code": "INVALID_REQUEST", "details": {"unknown": ["submission"]}}""");
+        try (StubAgent agent = agent(asked -> isStep(asked, "complete") && refusals.tryAcquire() ? unknown : DONE);
+                Worker worker = worker(agent).on("t", work -> 1).start()) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(agent.asked())
+                            .filteredOn(asked -> isStep(asked, "complete"))
+                            .extracting(asked -> asked.body().path("submission").asInt())
+                            .containsExactly(77, 77, 77));
         }
     }
 

@@ -21,6 +21,7 @@ import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.output.Span;
 import io.ringrift.agent.output.Transcript;
 import io.ringrift.agent.output.io.OutputGateway;
+import io.ringrift.agent.output.io.OutputWriter;
 import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +30,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The routes of job output. They are protected like those of the replicated state. */
@@ -55,6 +57,7 @@ public final class OutputRoutes {
         Shape message = Shape.of(
                 required("node_id", nodeId()),
                 required("attempt", whole(1, Integer.MAX_VALUE)),
+                Shape.condition("submission", whole(0, MAX_OFFSET)),
                 required("offset", whole(0, MAX_OFFSET)),
                 required("text", TEXT),
                 optional("last", flag()));
@@ -78,7 +81,12 @@ public final class OutputRoutes {
         JsonObject body = (JsonObject) request.body();
         Span span = new Span(body.getLong("offset"), body.getString("text").getBytes(UTF_8));
         boolean last = Boolean.TRUE.equals(body.getBoolean("last"));
-        return output.write(id(request), body.getInteger("attempt"), body.getString("node_id"), span, last)
+        OutputWriter writer = new OutputWriter(
+                id(request),
+                Optional.ofNullable(body.getLong("submission")),
+                body.getInteger("attempt"),
+                body.getString("node_id"));
+        return output.write(writer, span, last)
                 .map(written -> Reply.ok(new JsonObject()
                         .put("enabled", output.settings().enabled())
                         .put("stored", output.settings().isStored())));

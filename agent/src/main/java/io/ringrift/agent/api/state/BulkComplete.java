@@ -18,7 +18,6 @@ import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
@@ -47,6 +46,7 @@ final class BulkComplete {
                 required("work_id", text(ID)),
                 required("node_id", nodeId()),
                 required("attempt", WorkRoutes.ATTEMPT),
+                WorkRoutes.SUBMISSION,
                 optional("result", anything()),
                 optional("next_types", texts(1, 100, ID)));
         return RouteBuilder.change("/work-bulk/complete", report.orMany(), Map.of(), this::complete);
@@ -59,13 +59,12 @@ final class BulkComplete {
         OptionalLong epoch = RouteBuilder.epoch(request);
         Promise<Void> unwanted = NextWork.unwanted(request);
         List<Future<Answer>> answers = reports.stream()
-                .map(report -> next.finish(command(report), epoch))
+                .map(report -> next.finish(command(report), report, epoch))
                 .toList();
         Future<?> completed = allOf(answers);
-        Future<List<WorkItem>> claimed = claims.isEmpty()
-                ? completed.map(List.of())
-                : next.claimAfter(completed, merged(claims), epoch, unwanted.future())
-                        .map(answer -> answer instanceof Answer.Claimed(var items) ? items : List.of());
+        Future<Answer.Claimed> claimed = claims.isEmpty()
+                ? completed.map(NextWork.NONE)
+                : next.claimAfter(completed, merged(claims), epoch, unwanted.future());
         return claimed.map(items -> reply(rejections(reports, answers), items))
                 .onFailure(failed -> unwanted.tryComplete());
     }
@@ -141,14 +140,14 @@ final class BulkComplete {
         return rejections;
     }
 
-    private static Reply reply(List<Rejection> rejections, List<WorkItem> claimed) {
+    private static Reply reply(List<Rejection> rejections, Answer.Claimed claimed) {
         return new Reply.Document(
                 200,
                 Reply.JSON,
                 JsonBytes.object(
-                        claimed,
+                        claimed.items(),
                         (to, items) -> to.many("refused", rejections, BulkComplete::rejection)
-                                .many("next", items, WorkDocuments::item)));
+                                .many("next", items, WorkDocuments.of(claimed))));
     }
 
     private static void rejection(JsonBytes to, Rejection rejection) {

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * first. The three commands are sent together, so they usually share a log entry.
  */
 final class NextWork {
-    private static final Answer NONE = new Answer.Claimed(List.of());
+    static final Answer.Claimed NONE = new Answer.Claimed(List.of());
 
     private final StateApi state;
 
@@ -33,7 +34,7 @@ final class NextWork {
     Future<Reply> complete(Request request, OptionalLong epoch) {
         refuseKey(request, "if next_types is given");
         Promise<Void> unwanted = unwanted(request);
-        Future<Answer> completed = finish(StateCommands.completeWork(request), epoch);
+        Future<Answer> completed = finish(StateCommands.completeWork(request), StateCommands.body(request), epoch);
         return claimAfter(completed, StateCommands.claimNext(request), epoch, unwanted.future())
                 .map(next -> StateDocuments.completed(completed.result(), next))
                 .onFailure(refused -> unwanted.tryComplete());
@@ -56,23 +57,27 @@ final class NextWork {
     }
 
     /** Starts and completes an item. Returns the answer to the completion. */
-    Future<Answer> finish(Command.CompleteWork complete, OptionalLong epoch) {
-        Future<Answer> started = ask(new Command.StartWork(complete.id(), complete.node(), complete.attempt()), epoch);
-        return ask(complete, epoch)
-                .compose(answer -> isEarly(answer)
-                        ? started.transform(over -> ask(complete, epoch))
-                        : Future.succeededFuture(answer));
+    Future<Answer> finish(Command.CompleteWork complete, JsonObject report, OptionalLong epoch) {
+        StateRequest end =
+                new StateRequest(Optional.empty(), epoch, complete, StateCommands.submission(complete.id(), report));
+        Future<Answer> started =
+                ask(end.with(new Command.StartWork(complete.id(), complete.node(), complete.attempt())));
+        return ask(end).compose(answer ->
+                isEarly(answer) ? started.transform(over -> ask(end)) : Future.succeededFuture(answer));
     }
 
     /** Sends the claim at once, and ends after both. It fails only if {@code completed} does. */
-    Future<Answer> claimAfter(Future<?> completed, Command command, OptionalLong epoch, Future<Void> unwanted) {
+    Future<Answer.Claimed> claimAfter(Future<?> completed, Command command, OptionalLong epoch, Future<Void> unwanted) {
         Supplier<Future<Answer>> claim =
-                () -> state.ask(asked(command, epoch), Duration.ZERO, unwanted).map(StateDocuments::answer);
+                () -> state.ask(new StateRequest(Optional.empty(), epoch, command), Duration.ZERO, unwanted)
+                        .map(StateDocuments::answer);
         Future<Answer> claimed = claim.get();
         return completed.compose(done -> {
             // A claim that overtook the completion has missed the work that depends on the completed item.
             boolean missed = claimed.succeeded() && NONE.equals(claimed.result());
-            return (missed ? claim.get() : claimed).otherwise(NONE);
+            return (missed ? claim.get() : claimed)
+                    .otherwise(NONE)
+                    .map(answer -> answer instanceof Answer.Claimed items ? items : NONE);
         });
     }
 
@@ -88,11 +93,7 @@ final class NextWork {
                 && status.equals(refusal.details().get("status"));
     }
 
-    private Future<Answer> ask(Command command, OptionalLong epoch) {
-        return state.ask(asked(command, epoch)).map(StateDocuments::answer);
-    }
-
-    private static StateRequest asked(Command command, OptionalLong epoch) {
-        return new StateRequest(Optional.empty(), epoch, command);
+    private Future<Answer> ask(StateRequest request) {
+        return state.ask(request).map(StateDocuments::answer);
     }
 }

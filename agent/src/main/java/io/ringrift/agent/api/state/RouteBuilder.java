@@ -159,7 +159,10 @@ final class RouteBuilder {
         StateRequest asked = new StateRequest(
                 Optional.ofNullable(key).map(name -> new StateRequest.Once.Key(name, !patience.isZero())),
                 epoch(request),
-                command);
+                command,
+                request.body() instanceof JsonObject body
+                        ? StateCommands.submission(request.path().get("id"), body)
+                        : Optional.empty());
         return "stale".equals(request.query().get("consistency"))
                 ? stateFor(request).askStale(asked)
                 : ask(asked, patience, request);

@@ -6,6 +6,7 @@ import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.KeyCursor;
+import io.ringrift.agent.state.model.StateRequest.Submission;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -291,6 +292,13 @@ final class StateCommands {
 
     private static OptionalInt attempt(Request request) {
         return OptionalInt.of(body(request).getInteger("attempt"));
+    }
+
+    /** An assignment may have a field of this name too, which is kept as raw JSON. */
+    static Optional<Submission> submission(String id, JsonObject report) {
+        return report.getValue("submission") instanceof Number created
+                ? Optional.of(new Submission(id, created.longValue()))
+                : Optional.empty();
     }
 
     static List<String> texts(JsonArray values) {

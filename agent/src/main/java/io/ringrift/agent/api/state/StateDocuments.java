@@ -38,15 +38,14 @@ final class StateDocuments {
     }
 
     /** Completed work with what was claimed next, if there was any. @throws ApiException where it was not completed */
-    static Reply completed(Answer completed, Answer claimed) {
+    static Reply completed(Answer completed, Answer.Claimed claimed) {
         if (!(completed instanceof Answer.Work(var item))) {
             return reply(completed);
         }
-        Optional<WorkItem> next =
-                claimed instanceof Answer.Claimed(var items) ? items.stream().findFirst() : Optional.empty();
+        Optional<WorkItem> next = claimed.items().stream().findFirst();
         return json(JsonBytes.object(item, (to, of) -> {
             WorkDocuments.item(to, of);
-            to.objectOrNull("next", next, WorkDocuments::item);
+            to.objectOrNull("next", next, WorkDocuments.of(claimed));
         }));
     }
 
@@ -72,8 +71,8 @@ final class StateDocuments {
                         (to, of) -> to.many("items", of.changes(), StateDocuments::change)
                                 .text("cursor", of.cursor().text())
                                 .flag("more", of.more())));
-            case Answer.Added(var items) -> items(201, items);
-            case Answer.Claimed(var items) -> items(200, items);
+            case Answer.Added(var items) -> items(201, items, WorkDocuments::item);
+            case Answer.Claimed claimed -> items(200, claimed.items(), WorkDocuments.of(claimed));
             case Answer.Work(var item) -> json(JsonBytes.object(item, work));
             case Answer.WorkPage(var items, var more) ->
                 json(JsonBytes.object(
@@ -129,9 +128,9 @@ final class StateDocuments {
                 backPressure ? ErrorCode.OVERLOADED : ErrorCode.of(refusal.code()), refusal.message(), details);
     }
 
-    private static Reply items(int status, List<WorkItem> items) {
+    private static Reply items(int status, List<WorkItem> items, JsonBytes.Members<WorkItem> work) {
         return new Reply.Document(
-                status, Reply.JSON, JsonBytes.object(items, (to, all) -> to.many("items", all, WorkDocuments::item)));
+                status, Reply.JSON, JsonBytes.object(items, (to, all) -> to.many("items", all, work)));
     }
 
     private static Reply json(Buffer document) {

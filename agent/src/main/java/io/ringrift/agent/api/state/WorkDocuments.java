@@ -25,6 +25,16 @@ final class WorkDocuments {
         return (to, item) -> item(to, item, brief);
     }
 
+    /** Workers repeat the submission in their reports, so they get it only if the voters can check it. */
+    static JsonBytes.Members<WorkItem> of(Answer.Claimed claimed) {
+        return (to, item) -> {
+            item(to, item);
+            if (claimed.checksSubmissions()) {
+                to.number("submission", item.createdMillis());
+            }
+        };
+    }
+
     static void item(JsonBytes to, WorkItem item) {
         item(to, item, false);
     }

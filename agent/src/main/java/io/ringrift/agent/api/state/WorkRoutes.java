@@ -45,6 +45,7 @@ final class WorkRoutes {
 
     private static final int MAX_PROGRESS = 4_096;
     private static final int MAX_DEPENDENCIES = 100;
+    static final Shape.Field SUBMISSION = Shape.condition("submission", whole(0, (1L << 53) - 1));
     static final Check ATTEMPT = whole(1, Integer.MAX_VALUE);
 
     private final RouteBuilder routes;
@@ -74,7 +75,7 @@ final class WorkRoutes {
                 routes.change(
                         "POST",
                         "/work/{id}/start",
-                        Shape.of(required("node_id", nodeId()), attempt()),
+                        Shape.of(required("node_id", nodeId()), attempt(), SUBMISSION),
                         StateCommands::startWork),
                 RouteBuilder.change(
                         "POST",
@@ -82,7 +83,8 @@ final class WorkRoutes {
                         new Body.Json(
                                 Shape.of(
                                         required("node_id", nodeId()),
-                                        required("attempt", ATTEMPT),
+                                        attempt(),
+                                        SUBMISSION,
                                         optional("progress", anything(MAX_PROGRESS))),
                                 true),
                         this::releaseWork),
@@ -90,7 +92,10 @@ final class WorkRoutes {
                         "POST",
                         "/work/{id}/heartbeat",
                         Shape.of(
-                                required("node_id", nodeId()), attempt(), optional("progress", anything(MAX_PROGRESS))),
+                                required("node_id", nodeId()),
+                                attempt(),
+                                SUBMISSION,
+                                optional("progress", anything(MAX_PROGRESS))),
                         StateCommands::heartbeat),
                 RouteBuilder.change(
                         "POST",
@@ -99,6 +104,7 @@ final class WorkRoutes {
                                 Shape.of(
                                         required("node_id", nodeId()),
                                         attempt(),
+                                        SUBMISSION,
                                         optional("result", anything()),
                                         optional("next_types", texts(1, 100, ID))),
                                 true),
@@ -119,6 +125,7 @@ final class WorkRoutes {
                         Shape.of(
                                 required("node_id", nodeId()),
                                 attempt(),
+                                SUBMISSION,
                                 optional("error", anything()),
                                 optional("retry", flag()),
                                 optional("retry_seconds", whole(0, LONGEST_SECONDS))),
@@ -128,7 +135,8 @@ final class WorkRoutes {
                         "/work/{id}/postpone",
                         Shape.of(
                                 required("node_id", nodeId()),
-                                required("attempt", ATTEMPT),
+                                attempt(),
+                                SUBMISSION,
                                 required("after_seconds", whole(0, LONGEST_SECONDS)),
                                 optional("reason", REASON),
                                 optional("progress", anything(MAX_PROGRESS))),
@@ -244,7 +252,8 @@ final class WorkRoutes {
                 Optional.ofNullable(request.headers().get(ONCE))
                         .map(key -> new StateRequest.Once.Key(key + "\t", false)),
                 RouteBuilder.epoch(request),
-                StateCommands.interruptWork(request));
+                StateCommands.interruptWork(request),
+                StateCommands.submission(request.path().get("id"), StateCommands.body(request)));
         return RouteBuilder.reply(routes.send(request, StateCommands.releaseWork(request), Duration.ZERO)
                 .compose(answer ->
                         isRunning(answer) ? routes.stateFor(request).ask(interrupt) : Future.succeededFuture(answer)));

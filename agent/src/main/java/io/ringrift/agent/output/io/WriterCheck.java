@@ -23,10 +23,7 @@ final class WriterCheck {
 
     private final WorkLookup items;
     private final Supplier<Duration> clock;
-    private final SequencedMap<Writer, Grant> grants = new LinkedHashMap<>();
-
-    /** Who wants to write, as the request says it. */
-    record Writer(String id, int attempt, String node) {}
+    private final SequencedMap<OutputWriter, Grant> grants = new LinkedHashMap<>();
 
     private record Grant(ItemKey item, Duration checkedAt) {}
 
@@ -36,7 +33,7 @@ final class WriterCheck {
     }
 
     /** @param first the attempt's output begins here, so what is remembered may be of an earlier item with this id */
-    Future<AttemptKey> check(Writer writer, boolean first) {
+    Future<AttemptKey> check(OutputWriter writer, boolean first) {
         Optional<Grant> known = Optional.ofNullable(grants.get(writer)).filter(grant -> !first);
         if (known.isPresent() && clock.get().minus(known.get().checkedAt()).compareTo(CHECK_AGAIN) < 0) {
             return Future.succeededFuture(new AttemptKey(known.get().item(), writer.attempt()));
@@ -55,13 +52,21 @@ final class WriterCheck {
                 });
     }
 
-    private static boolean isLatest(Writer writer, WorkItem item) {
-        return item.attempt() == writer.attempt() && item.claimant().equals(Optional.of(writer.node()));
+    private static boolean isLatest(OutputWriter writer, WorkItem item) {
+        return !writer.isOfEarlierItem(item)
+                && item.attempt() == writer.attempt()
+                && item.claimant().equals(Optional.of(writer.node()));
     }
 
-    private static ApiException refusal(Writer writer, WorkItem item) {
+    private static ApiException refusal(OutputWriter writer, WorkItem item) {
         JsonObject details = new JsonObject().put("work_id", item.id()).put("attempt", item.attempt());
         String attempt = "Attempt " + writer.attempt() + " of work " + item.id();
+        if (writer.isOfEarlierItem(item)) {
+            return new ApiException(
+                    ErrorCode.STALE_ATTEMPT,
+                    attempt + " belongs to an earlier item with this id, so its output is rejected.",
+                    details);
+        }
         return item.attempt() == writer.attempt()
                 ? new ApiException(
                         ErrorCode.NOT_CLAIMANT,

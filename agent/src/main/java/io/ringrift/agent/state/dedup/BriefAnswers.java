@@ -30,7 +30,7 @@ final class BriefAnswers {
             case Answer.Value(var value) ->
                 new Answer.Value(new KeyValue(value.key(), brief(value.value(), NOTHING), value.version()));
             case Answer.Added(var items) -> new Answer.Added(brief(items));
-            case Answer.Claimed(var items) -> new Answer.Claimed(brief(items));
+            case Answer.Claimed(var items, var checks) -> new Answer.Claimed(brief(items), checks);
             case Answer.Work(var item) -> new Answer.Work(brief(item));
             case Answer.Retried(var item, var ids, var count) -> new Answer.Retried(brief(item), ids, count);
             case JobState(var job, var orphaned) ->
@@ -44,7 +44,7 @@ final class BriefAnswers {
         try {
             return switch (Answer.decode(remembered)) {
                 case Answer.Added(var items) -> new Answer.Added(whole(items, tables)).encode();
-                case Answer.Claimed(var items) -> new Answer.Claimed(whole(items, tables)).encode();
+                case Answer.Claimed(var items, var checks) -> new Answer.Claimed(whole(items, tables), checks).encode();
                 case Answer.Work(var item) -> new Answer.Work(whole(item, tables)).encode();
                 case Answer.Retried(var item, var ids, var count) ->
                     new Answer.Retried(whole(item, tables), ids, count).encode();

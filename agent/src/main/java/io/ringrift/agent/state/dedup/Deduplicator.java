@@ -123,7 +123,7 @@ public final class Deduplicator {
     /** Who waits for work or a lock asks again under the same key, until there is something to remember. */
     private static boolean isFinal(Answer answer) {
         return switch (answer) {
-            case Answer.Claimed(var items) -> !items.isEmpty();
+            case Answer.Claimed claimed -> !claimed.items().isEmpty();
             case Answer.Refusal refusal -> refusal.code() != Code.LOCKED && refusal.code() != Code.LIMIT_EXCEEDED;
             default -> true;
         };

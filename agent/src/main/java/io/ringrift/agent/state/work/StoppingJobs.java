@@ -2,6 +2,8 @@ package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
@@ -42,6 +44,17 @@ final class StoppingJobs {
                     .findFirst()
                     .ifPresent(this::remove);
         }
+    }
+
+    /** Empty for a report that the job sends while it runs. */
+    static OptionalInt attemptEndedBy(Command report) {
+        return switch (report) {
+            case Command.CompleteWork end -> end.attempt();
+            case Command.FailWork end -> end.attempt();
+            case Command.InterruptWork end -> OptionalInt.of(end.attempt());
+            case QueueCommands.Postpone end -> OptionalInt.of(end.attempt());
+            default -> OptionalInt.empty();
+        };
     }
 
     long count(String type) {

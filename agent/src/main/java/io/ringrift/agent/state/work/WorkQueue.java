@@ -7,10 +7,12 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.Rules;
+import io.ringrift.agent.state.model.StateRequest.Submission;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.timeline.Attempt.Outcome;
@@ -92,7 +94,7 @@ public final class WorkQueue {
             claimed.add(attempts.claim(best.get(), by.node(), by.leaseMillis(), now));
         }
         resting.claimed(by);
-        return new Answer.Claimed(claimed);
+        return new Answer.Claimed(claimed, !claimed.isEmpty() && rules().kind() >= EntryKinds.SAFE_RESULTS);
     }
 
     /** About how much this claim would get, if all its items are like the first. */
@@ -102,6 +104,20 @@ public final class WorkQueue {
                 .map(WorkItem::size)
                 .orElse(0L);
         return Math.max(first, Math.min(first * Math.min(claim.max(), index.count(Status.PENDING)), PAGE_BYTES));
+    }
+
+    /** @throws Refused if a later item has taken the id */
+    public void requireSame(Submission reported, Command report) {
+        String id = reported.id();
+        if (table.find(id)
+                .filter(item -> item.createdMillis() != reported.createdMillis())
+                .isPresent()) {
+            stopping.stopped(id, StoppingJobs.attemptEndedBy(report));
+            throw new Refused(
+                    Answer.Code.STALE_ATTEMPT,
+                    "This attempt of work " + id + " is over: its item is gone, and the id was submitted again.",
+                    Map.of("work_id", id));
+        }
     }
 
     public Answer start(Command.StartWork by, long now) {

@@ -47,7 +47,7 @@ public final class AnswerCodec {
             case Answer.Values(var values, var more) ->
                 out.tag(3).many(values, RowCodecs.KEY::write).tag(more ? 1 : 0);
             case Answer.Added(var items) -> items(out, 4, items);
-            case Answer.Claimed(var items) -> items(out, 5, items);
+            case Answer.Claimed claimed -> items(out, 5, claimed.items());
             case Answer.Work(var item) ->
                 ItemCodec.write(out.tag(tag(6, ItemCodec.version(item))), item, ItemCodec.version(item));
             case Answer.WorkPage(var items, var more) -> items(out, 7, items).tag(more ? 1 : 0);
@@ -129,7 +129,7 @@ public final class AnswerCodec {
     public static Answer reduced(Answer answer, int version) {
         return switch (answer) {
             case Answer.Added(var items) -> new Answer.Added(reduced(items, version));
-            case Answer.Claimed(var items) -> new Answer.Claimed(reduced(items, version));
+            case Answer.Claimed claimed -> new Answer.Claimed(reduced(claimed.items(), version));
             case Answer.Work(var item) -> new Answer.Work(ItemCodec.reducedTo(version, item));
             case Answer.WorkPage(var items, var more) -> new Answer.WorkPage(reduced(items, version), more);
             case Answer.Held(var lock, var expires)

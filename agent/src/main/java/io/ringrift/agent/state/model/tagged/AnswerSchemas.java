@@ -14,6 +14,7 @@ import io.ringrift.agent.state.codec.OneOf;
 import io.ringrift.agent.state.codec.OneOf.Choice;
 import io.ringrift.agent.state.codec.Schema;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Receipt;
 import io.ringrift.agent.state.model.SweepCommands;
@@ -28,8 +29,10 @@ public final class AnswerSchemas {
     private static final Schema<Answer.Added> ADDED =
             Schema.of(Answer.Added.class, field(1, ITEMS, Answer.Added::items));
 
-    private static final Schema<Answer.Claimed> CLAIMED =
-            Schema.of(Answer.Claimed.class, field(1, ITEMS, Answer.Claimed::items));
+    private static final Schema<Answer.Claimed> CLAIMED = Schema.of(
+            Answer.Claimed.class,
+            field(1, ITEMS, Answer.Claimed::items),
+            field(2, FLAG, Answer.Claimed::checksSubmissions).since(EntryKinds.SAFE_RESULTS));
 
     private static final Schema<Answer.Work> WORK =
             Schema.of(Answer.Work.class, field(1, RowSchemas.ITEM, Answer.Work::item));
