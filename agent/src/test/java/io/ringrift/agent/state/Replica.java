@@ -30,6 +30,7 @@ public final class Replica {
     public final ReplicatedState state;
     public long epoch = 1;
     public long now = 1_000_000;
+    int usualKind = EntryKinds.FIRST;
 
     public Replica() {
         this(StateHeap.unlimited());
@@ -114,7 +115,7 @@ public final class Replica {
 
     public Answer ask(StateRequest request) {
         Applied applied = state.apply(ReplicatedState.batch(
-                isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST, epoch, now, List.of(request.encode())));
+                isNearlyFull() ? EntryKinds.ROOM : usualKind, epoch, now, List.of(request.encode())));
         assertThat(applied.accepted()).isTrue();
         try {
             return Answer.decode(applied.results().getFirst());

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.tables.StateUse;
 import java.io.IOException;
@@ -168,6 +169,7 @@ class RoomTest {
     @Test
     @Tag("long")
     void aKeyWithEveryStepOfADayIsRefusedNothingAndTakesNoMoreMemory() throws IOException {
+        replica.usualKind = EntryKinds.USUAL;
         long half = 0;
         for (int i = 0; i < PIECES; i++) {
             replica.now += 86;
