@@ -37,7 +37,7 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             PUT /kv/#/plain {"value": {"text": "\\u8a9e", "list": [1, null]}}
             PUT /kv/#/deleted {"value": 1}
             DELETE /kv/#/deleted {}
-            DELETE /kv/versioned?if_version=%d {}
+            DELETE /kv/versioned?if_version=VERSION {}
             POST /work {"work_id": "#-pending", "work_type": "#-idle", "priority": 7, "config": {"rate": 0.1}}
             POST /work {"work_id": "#-dependent", "work_type": "#-idle", "depends_on": ["#-pending"]}
             POST /work {"work_id": "#-cancelled", "work_type": "#-idle"}
@@ -138,7 +138,8 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
 
     private static void fill(StateClient client, String name) {
         long version = client.put("/kv/versioned", "{\"value\": 1}").expect(200).getLong("version");
-        for (String line : WRITES.formatted(version).replace("#", name).lines().toList()) {
+        String writes = WRITES.replace("VERSION", Long.toString(version)).replace("#", name);
+        for (String line : writes.lines().toList()) {
             String[] request = line.split(" ", 3);
             StateClient.Answer answer = client.send(request[0], request[1], request[2].equals("{}") ? "" : request[2]);
             assertThat(answer.status()).as("%s: %s", line, answer.text()).isIn(200, 201);
