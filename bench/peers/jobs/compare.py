@@ -2,6 +2,7 @@
 
 import argparse
 import statistics
+import sys
 import time
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
@@ -47,10 +48,9 @@ class System:
 
 def start_ringrift(stack: ExitStack, options: argparse.Namespace) -> System:
     urls = options.followers.split(",")
+    command = [sys.executable, "ringrift_worker.py", "nothing"]
     workers = [
-        stack.enter_context(
-            worker(["ringrift_worker.py", "nothing"], options.logs / f"ringrift-{number}.log", RINGRIFT_URL=url)
-        )
+        stack.enter_context(worker(command, options.logs / f"ringrift-{number}.log", RINGRIFT_URL=url))
         for number, url in enumerate(urls)
     ]
     work = stack.enter_context(ringrift.Client(urls[0])).work
@@ -66,7 +66,9 @@ def start_celery(stack: ExitStack, options: argparse.Namespace) -> System:
     # The solo pool runs jobs in the worker's own process, as RingRift does, and is Celery's fastest for empty jobs.
     command = ["-m", "celery", "-A", "celery_worker", "worker", "--pool=solo", "--without-gossip", "--without-mingle"]
     workers = [
-        stack.enter_context(worker([*command, f"--hostname={name}"], options.logs / f"celery-{name}.log"))
+        stack.enter_context(
+            worker([sys.executable, *command, f"--hostname={name}"], options.logs / f"celery-{name}.log")
+        )
         for name in "ab"
     ]
 

@@ -1,12 +1,13 @@
-"""Starts workers, measures their CPU, and formats the rows of compare.py."""
+"""Starts workers, measures their CPU, and formats the rows of the tables."""
 
 import os
 import statistics
 import subprocess
-import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+
+HERE = Path(__file__).parent
 
 
 def cpu_seconds(pids: Sequence[int]) -> float:
@@ -16,11 +17,11 @@ def cpu_seconds(pids: Sequence[int]) -> float:
 
 
 @contextmanager
-def worker(arguments: Sequence[str], log: Path, **variables: str) -> Iterator[int]:
+def worker(command: Sequence[str], log: Path, **variables: str) -> Iterator[int]:
     with log.open("w") as output:
         process = subprocess.Popen(
-            [sys.executable, *arguments],
-            cwd=Path(__file__).parent,
+            command,
+            cwd=HERE,
             env=os.environ | variables,
             stdout=output,
             stderr=output,
