@@ -88,7 +88,7 @@ def test_large_results_wait_behind_a_slow_first_item(voters: Cluster, programs: 
 def test_a_file_that_outgrows_the_queue_waits_for_room(voters: Cluster, programs: Programs, work_type: str) -> None:
     file = programs.directory / "sweep.jsonl"
     file.write_text("".join(json.dumps({"index": index, "text": "x" * 4000}) + "\n" for index in range(20_000)))
-    add = (*RINGRIFT, "work", "add", work_type, f"@{file}", "--id", "full")
+    add = (*RINGRIFT, "work", "add", work_type, f"@{file}", "--id", "full", "--no-hold")
     first = programs.start(*add)
     until("a full queue", lambda: "The queue is full" in first.output(), 120)
     with ringrift.Client() as client:

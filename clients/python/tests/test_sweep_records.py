@@ -194,7 +194,7 @@ def test_results_beyond_the_memory_are_named_or_held(
     small.worker(work_type)(lambda work: LARGE)
     add = ("work", "add", work_type, "--array", "1-150", "--id")
     with working(small, at_once=2):
-        command(*add, "lost")
+        command(*add, "lost", "--no-hold")
         assert command("work", "wait", "--sweep", "lost", status=1) == "150 completed\n"
         assert "of 150 items, forgotten: 1-" in caplog.text
         command("work", "wait", "--sweep", "lost", "--ignore-forgotten")

@@ -107,6 +107,7 @@ class Client:
         query: Mapping[str, Any] | None = None,
         key: str | None = None,
         timeout: Seconds | None = 30.0,
+        headers: Mapping[str, str] | None = None,
     ) -> Any:
         """Sends any request of the REST API until it is answered, and returns the answer's JSON.
 
@@ -116,7 +117,9 @@ class Client:
         :raises AgentUnreachable: nobody answered in that time
         """
         return self._portal.call(
-            lambda it: self._choose(it).request(method, path, body=body, query=query, key=key, timeout=timeout)
+            lambda it: self._choose(it).request(
+                method, path, body=body, query=query, key=key, timeout=timeout, headers=headers
+            )
         )
 
     def with_epoch(self, epoch: int) -> Client:

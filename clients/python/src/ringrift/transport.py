@@ -164,6 +164,7 @@ class Transport:
         timeout: float | None = 30.0,
         answer_within: float = ANSWER_SECONDS,
         ask_room: tuple[str, str] | None = None,
+        headers: Mapping[str, str] | None = None,
     ) -> Any:
         """The answer's JSON, after as many attempts as it takes.
 
@@ -175,7 +176,7 @@ class Transport:
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
         """
-        headers = {}
+        headers = dict(headers or {})
         if method != "GET" and key != "":
             headers["Idempotency-Key"] = key or uuid.uuid4().hex
         if epoch is not None:

@@ -105,8 +105,8 @@ class WorkQueue:
 
         Only here is the `result` of a failed or cancelled item None, so test its `status`.
 
-        `as_completed(items)` waits for items or ids that were submitted before. Their results are not held for you,
-        so it raises `NotFound` if one was forgotten.
+        `as_completed(items)` waits for items or ids that were submitted before. It releases the results that
+        your loop has passed, and raises `NotFound` if an item is gone.
         """
         if isinstance(work_type, str):
             sweep = new_sweep(work_type, configs, name, window, progress, options)
@@ -136,7 +136,7 @@ class WorkQueue:
             leave()
 
     def get(self, work_id: WorkId) -> WorkItem:
-        """Returns an item as it is now, with the `history` of its attempts.
+        """Returns an item as it is now, with the `history` of its attempts. This releases a result that was held until read.
 
         :raises NotFound: there is none. If it may have been forgotten, the message says so, and `details["reason"]` is
             "forgotten"
@@ -162,6 +162,8 @@ class WorkQueue:
 
     def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
         """Waits until an item is completed, has failed for good or was cancelled. It outlasts outages.
+
+        Like `get`, it releases the result.
 
         :param timeout: None waits as long as it takes
         :return: the item as it is then, or when the time is over; `is_over` tells which. Its `result` raises unless it
@@ -208,6 +210,8 @@ class WorkQueue:
 
     def results(self, sweep: str, *, collect: bool = False) -> Iterator[WorkItem]:
         """Yields the ended items of a sweep that was submitted before, in the order of their numbers.
+
+        If the sweep waits for its results to be read, this follows it to its end.
 
         :param collect: wait for all items, yield them as they end, and release the holds of those that your loop has passed
         :raises ResultsMissing: after the last item, if these were not all

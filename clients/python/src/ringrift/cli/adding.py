@@ -20,6 +20,7 @@ from ..model import WorkItem, read
 from ..names import unknown_type
 from ..sweep.feed import read_each
 from ..sweep.progress import ProgressLine
+from ..sweep.reading import peek
 from ..sweep.submitter import Document, Submitter, refuse_other_work
 from ..sweep.sweep_submitter import SweepSubmitter
 from ..sweep.window import DEFAULT_WINDOW, Window, new_name
@@ -61,10 +62,16 @@ def add_to(actions: Any) -> None:
     add.add_argument(
         "--wait", action="store_true", help="also wait as `work wait` does; no result is forgotten meanwhile"
     )
-    add.add_argument(
+    holding = add.add_mutually_exclusive_group()
+    holding.add_argument(
         "--hold",
         action="store_true",
-        help="keep the results of a sweep for `work results --collect`, for up to three days",
+        help="keep every item of a sweep until `work results --collect`, and run forgotten ones again",
+    )
+    holding.add_argument(
+        "--no-hold",
+        action="store_true",
+        help="nobody will read the results, so the cluster may forget them instead of waiting for a reader",
     )
     add.add_argument("--dry-run", action="store_true", help="print the configs as they were read, and submit nothing")
     _add_item_options(add.add_argument_group("each item"))
@@ -187,6 +194,7 @@ def _item(parsed: Arguments, config: Any, work_id: str | None) -> Document:
         retry_seconds=parsed.retry_seconds,
         not_before=parsed.not_before,
         depends_on=parsed.after,
+        hold=not parsed.no_hold,
     )
 
 
@@ -280,7 +288,7 @@ async def _whole_items(client: AsyncClient, answers: list[Document]) -> list[Any
 
     async def whole(answer: Document) -> Any:
         with suppress(RingRiftError):
-            return read(WorkItem, answer) if "work_type" in answer else await client.work.get(answer["work_id"])
+            return read(WorkItem, answer) if "work_type" in answer else await peek(client.request, answer["work_id"])
         return answer
 
     return await read_each(whole, answers)
@@ -290,6 +298,6 @@ async def _warn_of_new_type(client: AsyncClient, work_id: str, suggestion: str |
     """A worker that waits for the type has claimed the item by now."""
     if suggestion is not None:
         with suppress(RingRiftError):
-            item = await client.work.get(work_id)
+            item = await peek(client.request, work_id)
             if item.pending_reason == "no_worker" or (suggestion and item.status == "pending"):
                 log.warning("No worker has taken the type %r yet.%s", item.work_type, suggestion)

@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from typing import Any, get_args
 
 from ..aio import AsyncClient
-from ..model import WorkItem, WorkStatus
+from ..model import WorkItem, WorkStatus, read
 from ..sweep.bulk import change_chosen
-from ..sweep.results import by_number
+from ..sweep.in_order import by_number
+from ..sweep.reading import release_read
 from ..terminal import escaped
 from ..transport import segment
 from . import adding, logs, results, sweeps, waiting
@@ -32,8 +33,7 @@ def add_to(commands: Any) -> None:
     listed = add_command(actions, "list", "List work items, and why they are pending", shows(_list, item_table))
     listed.add_argument("--node", help="only items claimed by this node")
     add_filters(listed)
-    getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
-    add_command(actions, "get", "Show a work item and its attempts", getting).add_argument("id")
+    add_command(actions, "get", "Show a work item and its attempts", _get).add_argument("id")
     logs.add_to(actions)
     waiting.add_to(actions)
     selecting = [results.add_to(actions), *_add_changes(actions)]
@@ -43,6 +43,15 @@ def add_to(commands: Any) -> None:
         action.add_argument("--status", choices=get_args(WorkStatus), help="only the items with this status")
     sweeps.add_to(actions)
     _add_type_actions(actions)
+
+
+async def _get(client: AsyncClient, parsed: Arguments) -> int:
+    answer = await client.request("GET", f"/work/{segment(parsed.id)}", timeout=parsed.timeout)
+    print_answer(answer, parsed, item_fields)
+    # Without --json, a person looks at the item, and its reader is still to come.
+    if parsed.json:
+        await release_read(client.request, [read(WorkItem, answer)])
+    return 0
 
 
 def _add_changes(actions: Any) -> list[argparse.ArgumentParser]:

@@ -15,6 +15,7 @@ from ..model import SweepRecord, WorkItem
 from ..running import Running
 from ..sweep.filters import WorkFilter
 from ..sweep.progress import ProgressLine
+from ..sweep.reading import peek, release_read
 from ..sweep.results import collected_results, kept_results
 from .commands import REFUSED, Arguments, add_command
 from .result_file import output_is_file, resume_output
@@ -49,8 +50,9 @@ async def _results(client: AsyncClient, parsed: Arguments) -> int:
         async for ended in kept_results(client.request, chosen.filter, parsed.status):
             _write(ended)
         return 0
-    items = [item for one in chosen.ids if parsed.status in (None, (item := await client.work.get(one)).status)]
+    items = [item for one in chosen.ids if parsed.status in (None, (item := await peek(client.request, one)).status)]
     _write([item for item in items if item.is_over])
+    await release_read(client.request, items)
     if unfinished := sum(not item.is_over for item in items):
         log.warning("%d items have not ended yet, and are left out.", unfinished)
     return REFUSED if unfinished else 0

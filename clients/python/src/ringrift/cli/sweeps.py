@@ -6,7 +6,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..aio import AsyncClient
-from ..model import SweepRecord
+from ..model import BulkResult, SweepRecord
+from ..sweep.bulk import change_chosen
+from ..sweep.filters import WorkFilter
 from .commands import Arguments, add_command, shows
 from .selection import add_filters
 from .tables import fields, table
@@ -25,11 +27,18 @@ def add_to(actions: Any) -> None:
     listing.add_argument("--sweep", metavar="NAME", help="show only this sweep")
     counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
     add_filters(add_command(actions, "stats", "Count items by status", counting))
-    releasing = shows(lambda client, it: client.work.release(it.sweep), lambda it: f"{it.changed} released")
+    releasing = shows(_release, lambda it: f"{it.changed} released")
     release = add_command(
-        actions, "release", "Allow the cluster to discard a sweep's held results if it needs the memory", releasing
+        actions, "release", "Allow the cluster to discard held results if it needs the memory", releasing
     )
-    release.add_argument("--sweep", metavar="NAME", required=True)
+    selection = release.add_mutually_exclusive_group(required=True)
+    selection.add_argument("--sweep", metavar="NAME", help="those of this sweep, also the ones to come")
+    selection.add_argument("--type", help="those of all items of this type that exist now")
+
+
+async def _release(client: AsyncClient, parsed: Arguments) -> BulkResult:
+    chosen = WorkFilter(work_type=parsed.type, sweep=parsed.sweep)
+    return await change_chosen(client.request, "acknowledge", None, chosen)
 
 
 async def _list(client: AsyncClient, parsed: Arguments) -> Sequence[SweepRecord]:

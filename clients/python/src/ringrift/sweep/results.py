@@ -2,32 +2,47 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
-from typing import Any
 
 from ..errors import NotFound, ResultsMissing
 from ..model import ENDED, WorkItem
 from ..names import check_type
-from ..transport import Request
+from ..transport import Request, warn_once
 from .filters import WorkFilter
 from .following import FilterFollower
 from .gaps import GapFinder
+from .in_order import by_number, read_in_order, waits_for_reader
 from .progress import ProgressLine
+from .reading import release_read
 
 
 async def kept_results(
     request: Request, chosen: WorkFilter, status: str | None = None
 ) -> AsyncGenerator[list[WorkItem], None]:
-    """Yields what has ended by now, in the order of the numbers. It changes nothing."""
+    """Yields what has ended by now, in the order of the numbers.
+
+    If the rest waits until these are read, it follows the rest too. Otherwise it releases default holds only when
+    everything has ended, so that a look at unfinished work loses nothing.
+    """
     records = await chosen.check(request)
     # Gaps in a sweep can only be told from all its items.
     items = [item async for item in chosen.items(request, status=None if records else status)]
-    ended = sorted((item for item in items if item.is_over), key=by_number)
-    yield [item for item in ended if status in (None, item.status)]
     needed = [one for one in ENDED if status in (None, one)]
     finder = GapFinder(request, chosen, has_results=True, needed=needed)
+    if status is None and waits_for_reader(items, records):
+        warn_once(f"The work with {chosen} waits for its results to be read, so they are read to its end.")
+        async with aclosing(read_in_order(request, chosen, items)) as batches:
+            async for ended in batches:
+                yield ended
+                for item in ended:
+                    finder.add(item)
+        await _conclude(request, chosen, await finder.find(await chosen.records(request, None)), is_empty=False)
+        return
+    ended = sorted((item for item in items if item.is_over), key=by_number)
+    yield (wanted := [item for item in ended if status in (None, item.status)])
+    if len(ended) == len(items):
+        await release_read(request, wanted)
     for item in ended:
         finder.add(item)
     gaps = await finder.find(records)
@@ -62,8 +77,3 @@ async def _conclude(request: Request, chosen: WorkFilter, gaps: Sequence[str], i
     if is_empty:
         await check_type(request, chosen.work_type)
         raise NotFound(f"No work item has {chosen}.", status=404)
-
-
-def by_number(item: WorkItem) -> list[Any]:
-    """Sorts sweep-2 before sweep-10."""
-    return [int(part) if index % 2 else part for index, part in enumerate(re.split("([0-9]+)", item.work_id))]

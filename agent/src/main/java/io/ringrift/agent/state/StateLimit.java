@@ -14,7 +14,7 @@ public final class StateLimit {
     /** Whether the voters have to be asked, if this node has room for {@code own} bytes. */
     public static boolean isWorthAsking(ReplicatedState state, long own) {
         boolean agreed = state.limitBytes() != Budget.MAX_BYTES;
-        boolean grows = state.unfinishedBytes() > Math.min(state.limitBytes(), own) / 4;
+        boolean grows = state.pinnedBytes() > Math.min(state.limitBytes(), own) / 4;
         return agreed || grows;
     }
 
@@ -26,7 +26,7 @@ public final class StateLimit {
     public static OptionalLong next(ReplicatedState state, Collection<Long> rooms) {
         long least = rooms.stream().mapToLong(Long::longValue).min().orElse(Budget.MAX_BYTES);
         boolean small = least >= Budget.MAX_BYTES
-                && state.unfinishedBytes() < Budget.MAX_BYTES / 8
+                && state.pinnedBytes() < Budget.MAX_BYTES / 8
                 && state.restoring().isEmpty();
         long wanted = small ? Budget.MAX_BYTES : least;
         return wanted == state.limitBytes() ? OptionalLong.empty() : OptionalLong.of(wanted);

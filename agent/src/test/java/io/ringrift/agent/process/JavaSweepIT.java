@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -125,6 +126,28 @@ class JavaSweepIT {
                 .isThrownBy(() -> sweep.map(configs).forEach(result -> {}))
                 .matches(refused -> refused.is("ALREADY_EXISTS"))
                 .withMessageContainingAll(difference, "--sweep");
+    }
+
+    @Test
+    void singleResultsBeyondTheMemoryWaitUntilTheyAreRead() {
+        List<WorkItem> items = queue.submit(configs(80, 400_000).stream()
+                .map(config -> NewWork.of("unread").config(config))
+                .toList());
+        try (Worker _ = echo(client, "unread")) {
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> queue.get(items.getLast().id()).pendingReason().equals(Optional.of("uncollected")));
+
+            assertThat(queue.await(items.getLast().id(), AgentCluster.PATIENCE).isOver())
+                    .isTrue();
+            assertThat(items.subList(0, 79))
+                    .map(item -> queue.await(item.id(), AgentCluster.PATIENCE)
+                            .resultAs(String.class)
+                            .strip())
+                    .isEqualTo(IntStream.rangeClosed(1, 79)
+                            .mapToObj(Integer::toString)
+                            .toList());
+        }
+        queue.list(Map.of("type", "unread")).toList().forEach(item -> queue.delete(item.id()));
     }
 
     @Test

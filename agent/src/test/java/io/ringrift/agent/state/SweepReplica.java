@@ -28,8 +28,18 @@ final class SweepReplica {
 
     final Replica replica = new Replica();
 
+    /** Gets every later command too. */
+    Optional<Replica> copy = Optional.empty();
+
     SweepReplica() {
         ask(new QueueCommands.Upgrade());
+    }
+
+    /** A state under the rules that never drop a held result. */
+    static SweepReplica keepingResults() {
+        SweepReplica queue = new SweepReplica();
+        queue.bulk(Action.AWAIT, List.of("none"));
+        return queue;
     }
 
     static NewWork work(String id, String type) {
@@ -52,11 +62,15 @@ final class SweepReplica {
     }
 
     Answer ask(Command command) {
+        copy.ifPresent(other -> {
+            other.now = replica.now;
+            other.ask(command);
+        });
         return replica.ask(command);
     }
 
     WorkItem get(String id) {
-        return replica.work(id);
+        return ((Answer.Work) ask(new Command.GetWork(id))).item();
     }
 
     boolean has(String id) {

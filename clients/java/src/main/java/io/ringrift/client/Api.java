@@ -46,12 +46,17 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
 
     /** A change that is made once, however often it has to be asked for. */
     JsonNode change(String method, String target, Object body) {
+        return change(method, target, body, Map.of());
+    }
+
+    JsonNode change(String method, String target, Object body, Map<String, String> headers) {
         return send(
                 method,
                 target,
                 Optional.ofNullable(body),
                 Optional.of(UUID.randomUUID().toString()),
-                Duration.ZERO);
+                Duration.ZERO,
+                headers);
     }
 
     /** A change that may be made twice without harm. The agents need not remember it. */
@@ -81,13 +86,24 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
                         Optional.empty(),
                         epoch,
                         Duration.ZERO,
-                        patience),
+                        patience,
+                        Map.of()),
                 Optional.of(room));
     }
 
     private JsonNode send(String method, String target, Optional<Object> body, Optional<String> key, Duration wait) {
+        return send(method, target, body, key, wait, Map.of());
+    }
+
+    private JsonNode send(
+            String method,
+            String target,
+            Optional<Object> body,
+            Optional<String> key,
+            Duration wait,
+            Map<String, String> headers) {
         return transport.send(
-                new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience),
+                new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience, headers),
                 Optional.empty());
     }
 

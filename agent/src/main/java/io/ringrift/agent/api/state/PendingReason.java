@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Why a work item is pending.
+ * Why a work item is pending, or its result waits at its worker.
  *
  * @param token for programs
  * @param message for people
  */
 record PendingReason(String token, String message) {
+    private static final String UNCOLLECTED = "uncollected";
+
     /** Whether only the counts of its type can tell the reason. */
     static boolean needsType(WorkItem item) {
         return item.status() == WorkItem.Status.PENDING && item.isReady();
@@ -27,9 +29,12 @@ record PendingReason(String token, String message) {
      * @param obstacles by id
      */
     static Optional<PendingReason> of(WorkItem item, Map<String, TypeCounts> types, Map<String, Obstacle> obstacles) {
+        if (item.timeline().reading().waitsAtWorker()) {
+            return Optional.of(new PendingReason(UNCOLLECTED, "its result " + item.whyItWaitsForRoom()));
+        }
         if (needsType(item)) {
             return Optional.ofNullable(types.get(item.type()))
-                    .map(type -> ofType(type, Optional.ofNullable(obstacles.get(item.id()))));
+                    .map(type -> ofType(item, type, Optional.ofNullable(obstacles.get(item.id()))));
         }
         return item.status() == WorkItem.Status.PENDING ? Optional.of(ofItem(item)) : Optional.empty();
     }
@@ -53,7 +58,7 @@ record PendingReason(String token, String message) {
                 : new PendingReason("not_before", "starts at " + start);
     }
 
-    private static PendingReason ofType(TypeCounts type, Optional<Obstacle> obstacle) {
+    private static PendingReason ofType(WorkItem item, TypeCounts type, Optional<Obstacle> obstacle) {
         if (type.rule().paused()) {
             return new PendingReason("paused", "the type " + type.type() + " is paused");
         }
@@ -64,7 +69,7 @@ record PendingReason(String token, String message) {
                             + type.rule().limit().orElseThrow());
         }
         if (obstacle.isPresent()) {
-            return ofObstacle(obstacle.get(), type.type());
+            return ofObstacle(obstacle.get(), item);
         }
         // A worker that asked for this type would have been given the item.
         return type.held() > 0
@@ -72,10 +77,10 @@ record PendingReason(String token, String message) {
                 : new PendingReason("no_worker", "no free worker takes the type " + type.type());
     }
 
-    private static PendingReason ofObstacle(Obstacle obstacle, String type) {
+    private static PendingReason ofObstacle(Obstacle obstacle, WorkItem item) {
+        String type = item.type();
         return switch (obstacle) {
-            case UNCOLLECTED ->
-                new PendingReason("uncollected", "waits until its submitter has collected earlier results");
+            case UNCOLLECTED -> new PendingReason(UNCOLLECTED, item.whyItWaitsForRoom());
             case STOPPING ->
                 new PendingReason(
                         "limit", "the type " + type + " is at its limit until jobs that timed out have stopped");

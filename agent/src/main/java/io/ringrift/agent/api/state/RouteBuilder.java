@@ -71,6 +71,19 @@ final class RouteBuilder {
                 handler);
     }
 
+    /** A POST that adds work. */
+    static Route submission(String path, Shape body, Map<String, Check> parameters, Handler handler) {
+        Map<String, Check> headers = new HashMap<>(FENCED_ONCE);
+        headers.put(DefaultHolds.HEADER, DefaultHolds.VALUE);
+        return route(
+                "POST",
+                path,
+                Route.Access.CHANGE,
+                new Body.Json(body, true),
+                new Query(parameters, headers, true),
+                handler);
+    }
+
     static Map<String, Check> page(Map<String, Check> parameters) {
         Map<String, Check> all = new HashMap<>(parameters);
         all.put("limit", LIMIT);

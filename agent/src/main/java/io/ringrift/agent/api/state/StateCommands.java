@@ -73,14 +73,17 @@ final class StateCommands {
 
     // ---- work
 
-    static Command.AddWork addWork(Request request) {
+    static Command.AddWork addWork(Request request, boolean holdsByDefault) {
         return new Command.AddWork(
                 request.body() instanceof JsonArray many
-                        ? many.stream().map(each -> newWork((JsonObject) each)).toList()
-                        : List.of(newWork(body(request))));
+                        ? many.stream()
+                                .map(each -> newWork((JsonObject) each, holdsByDefault))
+                                .toList()
+                        : List.of(newWork(body(request), holdsByDefault)));
     }
 
-    static Command.NewWork newWork(JsonObject item) {
+    static Command.NewWork newWork(JsonObject item, boolean holdsByDefault) {
+        boolean untilRead = holdsByDefault && item.getLong("hold_seconds") == null;
         List<String> dependsOn = texts(item.getJsonArray("depends_on"));
         Command.Terms terms = new Command.Terms(
                 or(item.getLong("heartbeat_seconds"), 0L) * 1_000,
@@ -88,7 +91,9 @@ final class StateCommands {
                 or(item.getLong("retry_seconds"), 0L) * 1_000,
                 dependsOn,
                 !dependsOn.isEmpty(),
-                or(item.getLong("hold_seconds"), 0L) * 1_000);
+                untilRead ? DefaultHolds.MILLIS : or(item.getLong("hold_seconds"), 0L) * 1_000,
+                "",
+                untilRead);
         // Whoever sends heartbeats is not cut off while he does, unless told so.
         long timeout = terms.heartbeatMillis() > 0 ? WorkRoutes.LONGEST_SECONDS : WORK_SECONDS;
         return new Command.NewWork(

@@ -59,7 +59,7 @@ final class SweepRecordRoutes {
 
     List<Route> table() {
         return List.of(
-                RouteBuilder.change("/work-sweeps/{name}", submission(), Map.of(), this::submit),
+                RouteBuilder.submission("/work-sweeps/{name}", submission(), Map.of(), this::submit),
                 routes.changeMaybe(
                         "/work-sweeps/{name}/heartbeat",
                         Shape.of(),
@@ -92,11 +92,12 @@ final class SweepRecordRoutes {
         JsonObject body = StateCommands.body(request);
         byte[] items = StateCommands.raw(body, "items", new byte[0]);
         return OffLoopExecutor.given(items.length, () -> items(request, items))
-                .compose(parsed -> routes.ask(
+                .compose(parsed -> DefaultHolds.submit(
+                        routes,
                         request,
-                        new SweepCommands.Submit(
+                        holds -> new SweepCommands.Submit(
                                 name(request),
-                                StateCommands.newWork(body),
+                                StateCommands.newWork(body, holds),
                                 parsed,
                                 body.getLong("size") == null
                                         ? OptionalLong.empty()

@@ -95,6 +95,9 @@ final class WorkDocuments {
         }
         if (item.timeline().holdMillis() > 0) {
             to.seconds("hold_seconds", item.timeline().holdMillis());
+            if (item.timeline().reading().isByDefault()) {
+                to.flag("held_until_read", true);
+            }
         }
         if (!item.timeline().submitter().isEmpty()) {
             to.text("submitted_by", item.timeline().submitter());

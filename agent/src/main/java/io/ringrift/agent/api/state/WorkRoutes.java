@@ -56,11 +56,11 @@ final class WorkRoutes {
 
     List<Route> table() {
         return List.of(
-                RouteBuilder.change(
+                RouteBuilder.submission(
                         "/work",
                         workItem().orMany(),
                         Map.of("if_exists", oneOf("fail", "skip", "skip_kept")),
-                        request -> routes.ask(request, WorkCommands.submit(request))),
+                        request -> DefaultHolds.submit(routes, request, holds -> WorkCommands.submit(request, holds))),
                 RouteBuilder.change(
                         "/work/claim",
                         Shape.of(
@@ -184,7 +184,7 @@ final class WorkRoutes {
                 optional("not_before", time()),
                 optional("retry_seconds", whole(0, LONGEST_SECONDS)),
                 optional("depends_on", texts(0, MAX_DEPENDENCIES, ID)),
-                optional("hold_seconds", whole(1, LONGEST_SECONDS)));
+                optional("hold_seconds", whole(0, LONGEST_SECONDS)));
     }
 
     /** A name that becomes a segment of a path. URLs have no way to say "." or "..", and other routes take the rest. */

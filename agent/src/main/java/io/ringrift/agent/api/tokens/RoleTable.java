@@ -68,7 +68,8 @@ final class RoleTable {
                     "POST /work-bulk/cancel",
                     "POST /work-bulk/retry",
                     "POST /work-bulk/delete",
-                    "POST /work-bulk/acknowledge"),
+                    "POST /work-bulk/acknowledge",
+                    "POST /work-bulk/await"),
             new Row(
                     Set.of(READ),
                     Subject.STATE,

@@ -31,8 +31,9 @@ public final class LargeResults {
     /** Empty if there is room, or if only the log can tell. */
     public Optional<Answer> refusal(String id, String node, int bytes) {
         try {
+            long now = log.nowMillis();
             return log.mayAct()
-                    ? log.readLocal(state -> state.work().retention.earlyRefusal(id, node, bytes, proposedBytes))
+                    ? log.readLocal(state -> state.work().earlyRefusal(id, node, bytes, proposedBytes, now))
                     : Optional.empty();
         } catch (StateLogException stopped) {
             return Optional.empty();

@@ -17,10 +17,12 @@ public final class Budget {
     private long uncollected;
 
     private boolean makesRoom;
+    private boolean keepsResults;
 
     /** Before {@link EntryKinds#ROOM} whatever is finished counts like all else, and so does what ends something. */
     public void follow(Rules rules, int kind) {
         makesRoom = rules.makesRoom(kind);
+        keepsResults = rules.keepsResults();
     }
 
     public boolean makesRoom() {
@@ -51,7 +53,9 @@ public final class Budget {
 
     /** What all that is finished may take now. */
     public long finishedRoom() {
-        return Math.max(limit - (used - finished), limit / 8);
+        long room = Math.max(limit - (used - finished), limit / 8);
+        // However much is held, the latest other results stay long enough for whoever waits for them.
+        return keepsResults ? Math.max(room, uncollected + limit / 16) : room;
     }
 
     public void addUncollected(long size) {
@@ -62,9 +66,9 @@ public final class Budget {
         return uncollected;
     }
 
-    /** Whether results that are kept for dependants have taken more than the eighth that the limit may be exceeded by. */
+    /** Whether results that are kept for dependants have exceeded the limit by an eighth, as older rules allow. */
     public boolean isOverrun() {
-        return unfinished() > limit + limit / 8;
+        return !keepsResults && unfinished() > limit + limit / 8;
     }
 
     /** Counts that something of one size was replaced by something of another; neither is finished. */

@@ -100,6 +100,7 @@ public sealed interface Command {
      * @param dependsOn the ids of the work that has to be completed first
      * @param keepsInputs whether the results of that work are kept until this work has ended
      * @param holdMillis how long after its end it waits to be acknowledged; 0: not at all
+     * @param untilRead the hold is a default one, which covers only results that are worth waiting for
      * @param submitter the name of the limited token that submits it; empty for the cluster's credential
      */
     @RecordBuilder
@@ -110,7 +111,8 @@ public sealed interface Command {
             List<String> dependsOn,
             boolean keepsInputs,
             long holdMillis,
-            String submitter) {
+            String submitter,
+            boolean untilRead) {
         public static final Terms NONE = new Terms(0, 0, 0, List.of());
 
         public Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
@@ -133,7 +135,7 @@ public sealed interface Command {
                 List<String> dependsOn,
                 boolean keepsInputs,
                 long holdMillis) {
-            this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, holdMillis, "");
+            this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, holdMillis, "", false);
         }
 
         Terms submittedBy(String token) {

@@ -107,7 +107,9 @@ public final class QueueCommands {
         CANCEL,
         RETRY,
         DELETE,
-        ACKNOWLEDGE
+        ACKNOWLEDGE,
+        /** Somebody waits for these very items, so they get room before the others. */
+        AWAIT
     }
 
     /**

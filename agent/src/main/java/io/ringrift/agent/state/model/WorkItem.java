@@ -2,6 +2,7 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.timeline.Attempt;
+import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
@@ -232,7 +233,9 @@ public record WorkItem(
         long notBefore = attempts == 0 && lease.notBeforeMillis() > now ? lease.notBeforeMillis() : 0;
         WorkLease fresh =
                 lease.reset().plusUntaken(attempts).withDependsOn(dependsOn).withNotBeforeMillis(notBefore);
-        return with(Status.PENDING, 0, claimant, now, 0, "null".getBytes(StandardCharsets.US_ASCII), fresh);
+        Reading reading = timeline.reading();
+        return with(Status.PENDING, 0, claimant, now, 0, "null".getBytes(StandardCharsets.US_ASCII), fresh)
+                .with(reading.isByDefault() ? timeline.withHoldMillis(reading.untilReadMillis()) : timeline);
     }
 
     /** Nobody holds it: it ends; else its claimant is told. */
@@ -253,6 +256,18 @@ public record WorkItem(
 
     public WorkItem with(Timeline other) {
         return withTimeline(other.isNone() ? Timeline.NONE : other);
+    }
+
+    public WorkItem with(Reading other) {
+        return with(timeline.withReading(other.equals(Reading.NONE) ? Reading.NONE : other));
+    }
+
+    /** Continues a sentence about an item or result for which unread results leave no room, and names the ways out. */
+    public String whyItWaitsForRoom() {
+        String selection = isOfSweep() ? "--sweep " + sweep : "--type " + type;
+        return "waits for room until earlier results have been read. Read them (ringrift work results --collect "
+                + selection + "), give them up (ringrift work release " + selection
+                + "), or give the agents more memory";
     }
 
     public WorkItem with(WorkLease other) {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -23,9 +24,17 @@ public final class SweepRoom {
     private final Supplier<SweepLimits> limits;
     private final Budget budget;
     private final LongSupplier freeForWork;
+    private final Predicate<String> waitsForReader;
     private long now;
 
-    public SweepRoom(SweepTable table, Supplier<SweepLimits> limits, Budget budget, LongSupplier freeForWork) {
+    /** @param waitsForReader whether a sweep is behind under the rules in force */
+    public SweepRoom(
+            SweepTable table,
+            Supplier<SweepLimits> limits,
+            Budget budget,
+            LongSupplier freeForWork,
+            Predicate<String> waitsForReader) {
+        this.waitsForReader = waitsForReader;
         this.table = table;
         this.limits = limits;
         this.budget = budget;
@@ -43,7 +52,8 @@ public final class SweepRoom {
         SweepUsage usage = table.usage(first.sweep());
         long more = items.stream().mapToLong(WorkItem::size).sum();
         boolean hasHold = first.timeline().holdMillis() > 0;
-        int percent = hasHold ? limits.get().heldItemPercent() : limits.get().itemPercent();
+        boolean isExplicit = hasHold && !first.timeline().reading().isByDefault();
+        int percent = isExplicit ? limits.get().heldItemPercent() : limits.get().itemPercent();
         boolean mayBorrow = usage.itemBytes + more <= limits.get().smallSweepBytes()
                 || (items.size() == 1 && (usage.itemBytes == 0 || (hasHold && isNext(usage, first))));
         return isWithinShare(usage.itemBytes, more, percent) || (mayBorrow && more <= withLoan());
@@ -124,7 +134,7 @@ public final class SweepRoom {
                 usage.bytes,
                 usage.pinnedBytes(),
                 sweep.readUntilMillis() > at,
-                isBehind(sweep.name()));
+                waitsForReader.test(sweep.name()));
     }
 
     /** The most that one item of a sweep can get now. */
@@ -158,7 +168,8 @@ public final class SweepRoom {
                 + release + "`ringrift work delete --sweep " + first + "` deletes its items.";
     }
 
-    private boolean isRead(String name) {
+    /** Whether somebody collects the sweep now. */
+    public boolean isRead(String name) {
         return table.find(name).filter(sweep -> sweep.readUntilMillis() > now).isPresent();
     }
 
@@ -175,7 +186,8 @@ public final class SweepRoom {
         return (taken + more) * 100 <= (free() + taken) * percent;
     }
 
-    private long free() {
+    /** What is left of the room that sweeps share. */
+    public long free() {
         return freeForWork.getAsLong() - kept();
     }
 

@@ -107,7 +107,8 @@ public final class Tables {
 
     /** Forgets what was finished first, until the rest has its room. */
     public void makeRoom(long now) {
-        // A result is always taken, so kept ones could otherwise grow until the voters run out of memory.
+        // Under the older rules a result is always taken, so kept ones could otherwise grow until the voters run out of
+        // memory.
         while (budget.isOverrun() && work.retention.oldestKept().isPresent()) {
             work.retention.forget(work.retention.oldestKept().get(), now);
         }
@@ -135,13 +136,7 @@ public final class Tables {
 
     /** @param restoringBytes the pieces of a restore that is under way */
     public StateUse use(long restoringBytes) {
-        return new StateUse(
-                budget.unfinished() + budget.uncollected(),
-                budget.limit(),
-                work.counts(),
-                isUnused(),
-                heapBytes(),
-                restoringBytes);
+        return new StateUse(pinned(), budget.limit(), work.counts(), isUnused(), heapBytes(), restoringBytes);
     }
 
     /** Whether nothing was ever written. Even restoring an empty backup ends this: it raises the counters. */
@@ -158,8 +153,8 @@ public final class Tables {
         return budget.limit();
     }
 
-    public long unfinished() {
-        return budget.unfinished();
+    public long pinned() {
+        return budget.unfinished() + budget.uncollected();
     }
 
     /** The limit counts {@link #bytes} alone, because the log's answers depend on it. */

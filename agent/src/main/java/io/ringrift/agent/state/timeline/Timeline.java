@@ -25,15 +25,17 @@ public record Timeline(
         boolean restored,
         List<Attempt> attempts,
         String submitter,
-        long leaseMillis)
+        long leaseMillis,
+        Reading reading)
         implements TimelineBuilder.With {
-    public static final Timeline NONE = new Timeline(0, 0, 0, false, List.of(), "", 0);
+    public static final Timeline NONE = new Timeline(0, 0, 0, false, List.of(), "", 0, Reading.NONE);
 
     /** With the completed attempt, a history has eight entries. */
     public static final int MAX_ATTEMPTS = 7;
 
     private static final int INDEX_BYTES = 100;
     private static final int TEXT_BYTES = 48;
+    private static final int READING_BYTES = 48;
 
     public boolean isNone() {
         return equals(NONE);
@@ -42,6 +44,7 @@ public record Timeline(
     /** The estimated heap in bytes. A claim adds nothing, because it cannot be refused for lack of space. */
     public long size() {
         long size = endNumber > 0 || holdMillis > 0 ? INDEX_BYTES : 0;
+        size += reading.isByDefault() ? READING_BYTES : 0;
         size += submitter.isEmpty() ? 0 : TEXT_BYTES + submitter.length();
         for (Attempt attempt : attempts) {
             size += attempt.size();

@@ -69,8 +69,17 @@ final class AttemptRecorder {
         return end(held, after, Outcome.POSTPONED, ErrorText.cut(by.reason()), now);
     }
 
+    /** Gives back an item whose result had no room. It costs no attempt. */
+    void returnForRoom(WorkItem held, long now) {
+        end(held, held.untaken(now), Outcome.POSTPONED, "its result had no room", now);
+    }
+
     /** Ends a claim whose deadline has passed. Returns whether its job is known to be still running. */
     boolean expire(WorkItem held, long now) {
+        if (held.timeline().reading().waitsAtWorker()) {
+            returnForRoom(held, now);
+            return false;
+        }
         if (isUnconfirmed(held)) {
             interrupt(held, true, now);
             return false;
@@ -92,7 +101,9 @@ final class AttemptRecorder {
 
     /** Ends an attempt without a report. A restored claim costs nothing, because it may have ended long ago. */
     void lose(WorkItem held, Outcome outcome, String why, long now) {
-        if (held.timeline().restored()) {
+        if (held.timeline().reading().waitsAtWorker()) {
+            returnForRoom(held, now);
+        } else if (held.timeline().restored()) {
             interrupt(held, true, now);
         } else {
             fail(held, outcome, why, now);

@@ -16,7 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Cancels, retries, deletes or acknowledges many items. Each request does a bounded part, so no entry takes long. */
+/** Cancels, retries, deletes, acknowledges or awaits many items. Each request does a bounded part, so no entry takes long. */
 final class BulkChanges {
     private static final int MAX_CHANGED = 1_000;
     private static final int MAX_EXAMINED = 20_000;
@@ -101,7 +101,7 @@ final class BulkChanges {
                 continue;
             }
             item.ifPresent(selected::add);
-            if (item.isEmpty() && by.action() != Action.ACKNOWLEDGE) {
+            if (item.isEmpty() && by.action() != Action.ACKNOWLEDGE && by.action() != Action.AWAIT) {
                 refused.add(rejection(id, table.ended.notFound(id)));
             }
             if (clearsForgotten(by)) {
@@ -121,6 +121,7 @@ final class BulkChanges {
             case RETRY -> Dependencies.hasEndedBadly(item);
             case DELETE -> true;
             case ACKNOWLEDGE -> item.timeline().holdMillis() > 0;
+            case AWAIT -> item.timeline().holdMillis() > 0 && !item.status().isFinished();
         };
     }
 
@@ -138,6 +139,12 @@ final class BulkChanges {
             }
             case DELETE -> queue.delete(item.id(), now);
             case ACKNOWLEDGE -> table.put(item.with(item.timeline().withHoldMillis(0)));
+            case AWAIT -> {
+                if (applied) {
+                    long until = now + table.rules.sweeps().readerMillis();
+                    table.put(item.with(item.timeline().reading().withAwaitedUntilMillis(until)));
+                }
+            }
         }
         return applied;
     }

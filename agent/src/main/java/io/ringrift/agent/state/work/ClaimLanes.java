@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -30,23 +31,49 @@ final class ClaimLanes {
     private static final int MAX_COUNTED = 64;
 
     private final Holds uncollected;
+    private final Predicate<WorkItem> goesFirst;
     private final Map<Key, NavigableSet<WorkItem>> lanes = new HashMap<>();
     private final Map<String, NavigableSet<WorkItem>> headsByType = new HashMap<>();
     private final NavigableSet<WorkItem> heads = new TreeSet<>(WorkIndex.BY_URGENCY);
 
-    /** @param sweep its name, or what its ids begin with if it has no record; empty for items without a hold */
-    private record Key(String type, Optional<String> sweep, boolean hasRecord, int attempts, boolean last) {
-        static Key of(WorkItem item) {
-            Optional<String> sweep = Optional.of(item)
-                    .filter(any -> item.timeline().holdMillis() > 0)
-                    .map(any -> item.isOfSweep() ? item.sweep() : UncollectedResults.sweep(item.id()));
-            return new Key(
-                    item.type(), sweep, sweep.isPresent() && item.isOfSweep(), item.attempts(), item.isOnLastAttempt());
-        }
+    /**
+     * @param sweep its name, or what its ids begin with if it has no record; empty for items without a hold, and for
+     *     single items with a default hold
+     * @param priority of such single items, because a reader may need a less urgent one first
+     * @param first whether its items may start although the others wait for their reader
+     */
+    private record Key(
+            String type,
+            Optional<String> sweep,
+            boolean hasRecord,
+            int attempts,
+            boolean last,
+            OptionalInt priority,
+            boolean first) {}
+
+    ClaimLanes(Holds uncollected, Predicate<WorkItem> goesFirst) {
+        this.uncollected = uncollected;
+        this.goesFirst = goesFirst;
     }
 
-    ClaimLanes(Holds uncollected) {
-        this.uncollected = uncollected;
+    private Key keyOf(WorkItem item) {
+        boolean hasHold = item.timeline().holdMillis() > 0;
+        boolean isDefaultSingle = hasDefaultHold(item) && !item.isOfSweep();
+        Optional<String> sweep = Optional.of(item)
+                .filter(any -> hasHold && !isDefaultSingle)
+                .map(any -> item.isOfSweep() ? item.sweep() : UncollectedResults.sweep(item.id()));
+        return new Key(
+                item.type(),
+                sweep,
+                hasHold && item.isOfSweep(),
+                item.attempts(),
+                item.isOnLastAttempt(),
+                isDefaultSingle ? OptionalInt.of(item.priority()) : OptionalInt.empty(),
+                goesFirst.test(item));
+    }
+
+    private static boolean hasDefaultHold(WorkItem item) {
+        return item.timeline().holdMillis() > 0 && item.timeline().reading().isByDefault();
     }
 
     static boolean takes(WorkItem item) {
@@ -81,9 +108,14 @@ final class ClaimLanes {
                                 .sum()
                         % 2
                 == 1;
-        claim.spared().stream()
-                .filter(type -> newestFirst && open.test(type))
-                .forEach(type -> index.type(type).newestOfBest().ifPresent(candidates::add));
+        claim.spared().stream().filter(type -> newestFirst && open.test(type)).forEach(type -> {
+            index.type(type).newestOfBest().ifPresent(candidates::add);
+            headsOf(type).stream()
+                    .filter(head -> head.attempts() == 0 && hasDefaultHold(head))
+                    .map(head -> lanes.get(keyOf(head)).last())
+                    .filter(newest -> !uncollected.withholds(newest))
+                    .forEach(candidates::add);
+        });
         if (claim.types().isEmpty()) {
             heads.stream()
                     .filter(item -> open.test(item.type()) && !uncollected.withholds(item))
@@ -111,7 +143,7 @@ final class ClaimLanes {
         }
         long withheld = 0;
         for (WorkItem head : headsOf(type)) {
-            NavigableSet<WorkItem> lane = lanes.get(Key.of(head));
+            NavigableSet<WorkItem> lane = lanes.get(keyOf(head));
             if (spared && head.isOnLastAttempt()) {
                 withheld += lane.size();
             } else if (uncollected.isBehind(head)) {
@@ -144,7 +176,7 @@ final class ClaimLanes {
         if (!takes(item)) {
             return;
         }
-        Key key = Key.of(item);
+        Key key = keyOf(item);
         NavigableSet<WorkItem> lane = lanes.computeIfAbsent(
                 key, same -> new TreeSet<>(key.sweep().isPresent() ? BY_INDEX : WorkIndex.BY_URGENCY));
         NavigableSet<WorkItem> ofType =

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 
 /**
  * The ended items that wait for their submitter's acknowledgement, and the back-pressure that bounds them. A sweep with a
- * record follows {@link SweepRoom}. Any other item with a hold follows the rules of 0.3.0.
+ * record follows {@link SweepRoom}. Any other item with a hold follows the rules of 0.3.0. Once results are never dropped,
+ * {@link ResultRoom} decides for sweeps and for default holds.
  */
 final class Holds {
     final UncollectedResults withoutRecord;
@@ -21,6 +22,7 @@ final class Holds {
     private final Budget budget;
     private final SweepTable records;
     private final SweepRoom sweeps;
+    private final ResultRoom results;
     private final NavigableSet<WorkItem> byExpiry =
             new TreeSet<>(Comparator.comparingLong(Holds::expiresMillis).thenComparingLong(WorkItem::sequence));
 
@@ -28,6 +30,7 @@ final class Holds {
         this.budget = budget;
         this.records = records;
         this.sweeps = space.sweeps;
+        this.results = space.results;
         this.withoutRecord = new UncollectedResults(budget, space::resultRoom);
     }
 
@@ -36,7 +39,7 @@ final class Holds {
     }
 
     void add(WorkItem item) {
-        if (!item.isOfSweep()) {
+        if (isExplicitSingle(item)) {
             withoutRecord.add(item);
         }
         byExpiry.add(item);
@@ -44,7 +47,7 @@ final class Holds {
     }
 
     void remove(WorkItem item) {
-        if (!item.isOfSweep()) {
+        if (isExplicitSingle(item)) {
             withoutRecord.remove(item);
         }
         byExpiry.remove(item);
@@ -61,18 +64,28 @@ final class Holds {
 
     /** If not, no submitter is behind. */
     boolean mayWithhold() {
-        return !records.all().isEmpty() || withoutRecord.isUnderPressure();
+        return !records.all().isEmpty() || withoutRecord.isUnderPressure() || results.mayWithhold();
     }
 
     /** Whether this item has a hold, and its submitter is behind. */
     boolean isBehind(WorkItem item) {
+        if (results.governs(item)) {
+            return results.isBehind(item);
+        }
         return item.isOfSweep()
                 ? item.timeline().holdMillis() > 0 && sweeps.isBehind(item.sweep())
                 : withoutRecord.isBehind(item);
     }
 
     boolean isAwaited(WorkItem item) {
+        if (results.governs(item)) {
+            return results.isNeeded(item);
+        }
         return item.isOfSweep() ? sweeps.isAwaited(item) : withoutRecord.isAwaited(item);
+    }
+
+    private static boolean isExplicitSingle(WorkItem item) {
+        return !item.isOfSweep() && !item.timeline().reading().isByDefault();
     }
 
     boolean withholds(WorkItem pending) {

@@ -12,6 +12,7 @@ import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.model.WorkLease;
+import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -107,10 +108,15 @@ final class Submissions {
         boolean needsRoom = item.isOfSweep()
                 && item.status().isFinished()
                 && item.timeline().holdMillis() == 0;
-        if (terms.holdMillis() > 0 && isOwn && (!needsRoom || table.space.sweeps.mayHoldAgain(item))) {
+        // A default hold is not renewed, because it may have ended by reading.
+        if (terms.holdMillis() > 0
+                && !terms.untilRead()
+                && isOwn
+                && (!needsRoom || table.space.sweeps.mayHoldAgain(item))) {
             // A hold counts from the item's end.
             long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
-            table.put(item.with(item.timeline().withHoldMillis(sinceEnd + terms.holdMillis())));
+            table.put(item.with(item.timeline().withHoldMillis(sinceEnd + terms.holdMillis()))
+                    .with(item.timeline().reading().withUntilReadMillis(0)));
         }
     }
 
@@ -156,7 +162,10 @@ final class Submissions {
                 .timeline(
                         hold == 0 && submitter.isEmpty()
                                 ? Timeline.NONE
-                                : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter))
+                                : Timeline.NONE
+                                        .withHoldMillis(hold)
+                                        .withSubmitter(submitter)
+                                        .withReading(work.terms().untilRead() ? Reading.forUpTo(hold) : Reading.NONE))
                 .build();
     }
 }

@@ -56,6 +56,7 @@ public final class WorkQueue {
     private final Submissions submissions;
     private final AttemptRecorder attempts;
     private final StoppingJobs stopping;
+    private final ResultAdmission admission;
     private final RestingWorkers resting = new RestingWorkers();
 
     public WorkQueue(Budget budget) {
@@ -68,6 +69,7 @@ public final class WorkQueue {
         this.stopping = new StoppingJobs(index.changedTypes);
         this.types = new WorkTypes(table, stopping);
         this.cordons = new Cordons(index);
+        this.admission = new ResultAdmission(table, attempts, () -> pending(Set.of()) > 0);
         this.retention = new WorkRetention(table, stopping);
         this.requests = new QueueRequests(this, table, submissions, attempts, resting);
     }
@@ -123,6 +125,42 @@ public final class WorkQueue {
     public Answer start(Command.StartWork by, long now) {
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "started", Set.of(Status.CLAIMED), now);
         return new Answer.Work(attempts.start(item, now));
+    }
+
+    /** Refuses a report whose result has no room. Any other refusal is left to the report itself. */
+    public void requireRoomFor(Command command, long now) {
+        retention.requireRoomFor(command);
+        if (!rules().keepsResults()) {
+            return;
+        }
+        if (command instanceof Command.CompleteWork by) {
+            reporting(by.id(), by.node(), by.attempt(), Set.of(Status.RUNNING), now)
+                    .ifPresent(item -> admission.require(item, item.completed(by.result(), now), now));
+        } else if (command instanceof Command.FailWork by) {
+            reporting(by.id(), by.node(), by.attempt(), HELD, now)
+                    .ifPresent(item -> admission.require(item, released(item, by, by.error(), now), now));
+        }
+    }
+
+    /**
+     * The leader's refusal of a large result, before the log.
+     *
+     * @param proposedBytes the results that are on their way through the log
+     */
+    public Optional<Answer> earlyRefusal(String id, String node, int bytes, long proposedBytes, long now) {
+        return table.find(id)
+                .filter(item ->
+                        table.space.results.governs(item) && item.claimant().equals(Optional.of(node)))
+                .flatMap(item -> admission.earlyRefusal(item, bytes + proposedBytes, now))
+                .or(() -> retention.earlyRefusal(id, node, bytes, proposedBytes));
+    }
+
+    private Optional<WorkItem> reporting(String id, String node, OptionalInt attempt, Set<Status> from, long now) {
+        try {
+            return Optional.of(heldBy(id, node, attempt, "reported", from, now));
+        } catch (Refused notItsOwn) {
+            return Optional.empty();
+        }
     }
 
     public Answer complete(Command.CompleteWork by, long now) {
@@ -289,6 +327,10 @@ public final class WorkQueue {
         }
         for (Optional<WorkItem> due = index.due(now); due.isPresent(); due = index.due(now)) {
             table.putReady(due.get().with(due.get().lease().withNotBeforeMillis(0)), now);
+        }
+        ResultRoom room = table.space.results;
+        for (Optional<WorkItem> due = room.noLongerAwaited(now); due.isPresent(); due = room.noLongerAwaited(now)) {
+            table.put(due.get().with(due.get().timeline().reading().withAwaitedUntilMillis(0)));
         }
         stopping.advance(now);
         resting.advance(now);

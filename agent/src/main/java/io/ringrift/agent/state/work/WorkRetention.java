@@ -75,7 +75,7 @@ public final class WorkRetention {
     }
 
     /** Refuses a report that would end an item with a hold, if the uncollected results leave no space for it. */
-    public void requireRoomFor(Command command) {
+    void requireRoomFor(Command command) {
         if (command instanceof Command.CompleteWork by) {
             requireRoom(table.find(by.id()), by.result().length);
         } else if (command instanceof Command.FailWork by) {
@@ -122,7 +122,7 @@ public final class WorkRetention {
     }
 
     private boolean lacksRoom(WorkItem item, long bytes, long proposedBytes) {
-        if (!item.status().isHeld()) {
+        if (!item.status().isHeld() || table.space.results.governs(item)) {
             return false;
         }
         return item.isOfSweep()

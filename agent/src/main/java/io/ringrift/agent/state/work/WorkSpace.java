@@ -23,6 +23,7 @@ final class WorkSpace {
     private static final long SMALL_ITEM = 64L << 10;
 
     final SweepRoom sweeps;
+    final ResultRoom results;
 
     private final Budget budget;
     private final WorkTable table;
@@ -30,7 +31,17 @@ final class WorkSpace {
     WorkSpace(Budget budget, WorkTable table) {
         this.budget = budget;
         this.table = table;
-        this.sweeps = new SweepRoom(table.sweeps, () -> table.rules.sweeps(), budget, () -> free(reserve()));
+        this.sweeps =
+                new SweepRoom(table.sweeps, () -> table.rules.sweeps(), budget, () -> free(reserve()), this::isBehind);
+        this.results = new ResultRoom(table, budget, sweeps);
+    }
+
+    long limit() {
+        return budget.limit();
+    }
+
+    private boolean isBehind(String sweep) {
+        return table.rules.keepsResults() ? results.isBehind(sweep) : sweeps.isBehind(sweep);
     }
 
     /** Whether an unfinished item may grow by this much. */
@@ -112,7 +123,8 @@ final class WorkSpace {
         sweeps.largest().stream().findFirst().ifPresent(name -> details.put("sweep", name));
         return new Refused(
                 Answer.Code.LIMIT_EXCEEDED,
-                message + sweeps.describeLargest() + " More memory for the agents raises the limit.",
+                message + sweeps.describeLargest() + results.describeLargestType()
+                        + " More memory for the agents raises the limit.",
                 details);
     }
 }

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.released.ItemCodec;
 import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.sweep.SweepTable;
+import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
 import java.util.HashMap;
 import java.util.List;
@@ -48,13 +49,13 @@ final class WorkTable {
         this.budget = budget;
         this.space = new WorkSpace(budget, this);
         this.ended = new EndedWork(new Holds(budget, space, sweeps));
-        this.lanes = new ClaimLanes(ended.uncollected);
+        this.lanes = new ClaimLanes(ended.uncollected, this::goesFirst);
     }
 
     /** Takes up the rules of this kind. Once ends have an order, it numbers the finished items by the time of their end. */
     void follow(int kind) {
         boolean hadHistory = rules.recordsHistory();
-        rules = rules.after(kind);
+        change(rules.after(kind));
         if (rules.recordsHistory() && !hadHistory) {
             items.values().stream()
                     .filter(item -> item.status().isFinished())
@@ -64,9 +65,31 @@ final class WorkTable {
         }
     }
 
+    /** An item's lane depends on the rules. */
+    private void change(Rules next) {
+        boolean movesLanes = next.keepsResults() != rules.keepsResults();
+        if (movesLanes) {
+            items.values().forEach(lanes::remove);
+        }
+        rules = next;
+        if (movesLanes) {
+            items.values().forEach(lanes::add);
+        }
+    }
+
+    /** Whether unfinished work has this item as an input. */
+    boolean isInput(String id) {
+        return readers.containsKey(id);
+    }
+
+    private boolean goesFirst(WorkItem item) {
+        return space.results.governs(item)
+                && (isInput(item.id()) || item.timeline().reading().isAwaited());
+    }
+
     /** Drops whatever a voter cannot read whose newest kind is this one. All items stay. */
     void downgradeTo(int kind) {
-        rules = rules.downgradedTo(kind);
+        change(rules.downgradedTo(kind));
         for (WorkItem item : List.copyOf(items.values())) {
             WorkItem reduced = RowSchemas.ITEM.reducedTo(kind, item);
             if (!rules.recordsHistory() && !item.timeline().isNone()) {
@@ -126,7 +149,7 @@ final class WorkTable {
         WorkItem before = items.get(changed.id());
         boolean wasReading = before != null && !before.status().isFinished();
         boolean ends = wasReading && changed.status().isFinished();
-        WorkItem fitting = ends ? withHoldIfItFits(changed) : changed;
+        WorkItem fitting = rules.keepsResults() ? withCurrentHold(changed) : ends ? withHoldIfItFits(changed) : changed;
         if (before != null) {
             unlink(before);
         }
@@ -146,7 +169,20 @@ final class WorkTable {
         return item;
     }
 
-    /** A result that has no room is still taken, so that its worker comes free. It may then be forgotten. */
+    /** Drops what no longer applies in the item's status. */
+    private static WorkItem withCurrentHold(WorkItem item) {
+        Reading reading = item.timeline().reading();
+        if (reading.equals(Reading.NONE) || item.status().isHeld()) {
+            return item;
+        }
+        if (!item.status().isFinished()) {
+            return reading.waitsAtWorker() ? item.with(reading.withWaitingSinceMillis(0)) : item;
+        }
+        WorkItem ended = item.with(Reading.forUpTo(reading.untilReadMillis()));
+        return ResultRoom.keepsHold(ended) ? ended : ended.with(ended.timeline().withHoldMillis(0));
+    }
+
+    /** Under the older rules, a result that has no room is still taken, so that its worker comes free. It may then be forgotten. */
     private WorkItem withHoldIfItFits(WorkItem item) {
         boolean losesHold = item.isOfSweep()
                 && item.timeline().holdMillis() > 0
@@ -188,7 +224,9 @@ final class WorkTable {
         for (String id : reader.lease().history().inputs()) {
             Optional<WorkItem> input = find(id).filter(item -> item.status() == WorkItem.Status.COMPLETED);
             input.ifPresent(this::unlink);
+            find(id).ifPresent(lanes::remove);
             readers.merge(id, step, (count, more) -> count + more == 0 ? null : count + more);
+            find(id).ifPresent(lanes::add);
             input.ifPresent(this::link);
         }
     }
@@ -198,6 +236,7 @@ final class WorkTable {
         index.add(item, kept);
         lanes.add(item);
         sweeps.link(item);
+        space.results.count(item, 1);
         itemsByKind[RowSchemas.ITEM.kind(item)]++;
         ended.add(item, kept);
         unfinishedBytes += item.status().isFinished() && !kept ? 0 : item.size();
@@ -209,6 +248,7 @@ final class WorkTable {
         index.remove(item, kept);
         lanes.remove(item);
         sweeps.unlink(item);
+        space.results.count(item, -1);
         itemsByKind[RowSchemas.ITEM.kind(item)]--;
         ended.remove(item, kept);
         unfinishedBytes -= item.status().isFinished() && !kept ? 0 : item.size();

@@ -12,6 +12,7 @@ import static io.ringrift.agent.state.codec.FieldTypes.optional;
 import static io.ringrift.agent.state.codec.FieldTypes.texts;
 import static io.ringrift.agent.state.codec.FieldTypes.upTo;
 import static io.ringrift.agent.state.codec.Schema.field;
+import static io.ringrift.agent.state.model.EntryKinds.SAFE_RESULTS;
 import static io.ringrift.agent.state.model.EntryKinds.TAGGED;
 
 import io.ringrift.agent.state.codec.FieldType;
@@ -49,7 +50,8 @@ public final class CommandSchemas {
             field(4, list(TEXT), Terms::dependsOn),
             field(5, FLAG, Terms::keepsInputs),
             field(6, NUMBER, Terms::holdMillis),
-            field(7, TEXT, Terms::submitter));
+            field(7, TEXT, Terms::submitter),
+            field(8, FLAG, Terms::untilRead).since(SAFE_RESULTS));
 
     private static final Schema<NewWork> NEW_WORK = Schema.of(
             NewWork.class,

@@ -12,6 +12,7 @@ import static io.ringrift.agent.state.codec.FieldTypes.list;
 import static io.ringrift.agent.state.codec.FieldTypes.optional;
 import static io.ringrift.agent.state.codec.FieldTypes.upTo;
 import static io.ringrift.agent.state.codec.Schema.field;
+import static io.ringrift.agent.state.model.EntryKinds.SAFE_RESULTS;
 import static io.ringrift.agent.state.model.EntryKinds.TAGGED;
 
 import io.ringrift.agent.state.codec.Schema;
@@ -27,6 +28,7 @@ import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkLease;
 import io.ringrift.agent.state.timeline.Attempt;
+import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
 
 /** The rows of a snapshot. The first field of each is its key. */
@@ -101,6 +103,14 @@ public final class RowSchemas {
             field(5, constant(Attempt.Outcome.values()), Attempt::outcome),
             field(6, TEXT, Attempt::error));
 
+    private static final Schema<Reading> READING = Schema.of(
+                    Reading.class,
+                    field(1, NUMBER, Reading::untilReadMillis).since(SAFE_RESULTS),
+                    field(2, NUMBER, Reading::awaitedUntilMillis).since(SAFE_RESULTS),
+                    field(3, NUMBER, Reading::refusedBytes).since(SAFE_RESULTS),
+                    field(4, NUMBER, Reading::waitingSinceMillis).since(SAFE_RESULTS))
+            .absentAs(Reading.NONE);
+
     private static final Schema<Timeline> TIMELINE = Schema.of(
                     Timeline.class,
                     field(1, NUMBER, Timeline::startedMillis),
@@ -109,7 +119,8 @@ public final class RowSchemas {
                     field(4, FLAG, Timeline::restored),
                     field(5, list(ATTEMPT), Timeline::attempts),
                     field(6, TEXT, Timeline::submitter),
-                    field(7, NUMBER, Timeline::leaseMillis))
+                    field(7, NUMBER, Timeline::leaseMillis),
+                    field(8, READING, Timeline::reading).since(SAFE_RESULTS))
             .absentAs(Timeline.NONE);
 
     public static final Schema<WorkItem> ITEM = Schema.of(
