@@ -82,3 +82,15 @@ def test_reports_keep_their_submission_beside_a_released_agent_that_is_no_voter(
         old.worker("stays")(lambda work: work.config["n"])
         with working(old):
             assert list(old.work.map("stays", [{"n": n} for n in range(20)])) == list(range(20))
+
+
+@pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+def test_work_gets_no_default_hold_while_a_voter_is_a_released_agent(tmp_path: Path) -> None:
+    with (
+        Cluster(tmp_path, 2, [Path(RELEASED_JAR)], profile="throttled").running() as mixed,
+        ringrift.Client(mixed.agents[0].url, token=TOKEN) as client,
+    ):
+        client.worker("large")(lambda work: "x" * 2000)
+        item = client.work.submit("large")
+        with working(client):
+            assert (item.held_until_read, client.work.wait(item, 60).result) == (False, "x" * 2000)

@@ -65,9 +65,14 @@ final class ResultAdmission {
                     "There is no room for the result of work " + running.id() + ", and other work needs its worker."
                             + " It costs no attempt, and runs again when earlier results have been read.",
                     Map.of(
-                            "work_id", running.id(),
-                            "attempt", Integer.toString(running.attempt()),
-                            "status", WorkErrors.status(table.present(running.id()))));
+                            "work_id",
+                            running.id(),
+                            "reason",
+                            "returned",
+                            "attempt",
+                            Integer.toString(running.attempt()),
+                            "status",
+                            WorkErrors.status(table.present(running.id()))));
         }
         throw noRoom(running);
     }
