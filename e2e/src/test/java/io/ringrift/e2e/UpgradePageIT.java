@@ -59,13 +59,14 @@ class UpgradePageIT {
         assertThat(releasedAgent).endsWith("released-" + Released.last().name());
         List<Object> ownersFields = ownersFields(kubernetes);
 
-        Job first = startJob("first");
+        Job first = startJob("first", true);
         replaceOperator("new-operator", release, Release::upgradeFromReleased);
         replaceAgents("new-agents", Release.image("agent"), first);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
-        replaceAgents("old-agents", releasedAgent, startJob("second"));
-        Job third = startJob("third");
+        // A default hold would write an entry that the last release cannot read.
+        replaceAgents("old-agents", releasedAgent, startJob("second", false));
+        Job third = startJob("third", true);
         replaceOperator("old-operator", release, Release::rollBack);
         finish(third);
         ShellWorker.assertEachRanOnce(jobs, "jobs-0", 3, PATIENCE);
@@ -158,10 +159,13 @@ class UpgradePageIT {
                                 && condition.path("status").asText().equals("True"));
     }
 
-    private Job startJob(String id) {
+    private Job startJob(String id, boolean hold) {
         // The shell worker sends no heartbeats.
-        NewWork work =
-                NewWork.of("job").id(id).heartbeat(Duration.ofMinutes(30)).maxAttempts(1);
+        NewWork work = NewWork.of("job")
+                .id(id)
+                .heartbeat(Duration.ofMinutes(30))
+                .maxAttempts(1)
+                .hold(hold);
         ask(jobs, worker -> worker.client().work().submit(work));
         List<String> running = await("the start of " + id)
                 .atMost(PATIENCE)

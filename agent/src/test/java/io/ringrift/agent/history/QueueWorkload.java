@@ -23,19 +23,25 @@ final class QueueWorkload implements Runnable {
     private final SplittableRandom random;
     private final Supplier<Optional<Chapter>> chapters;
     private final Counts counts;
+    private final boolean goesBack;
 
-    /** @param chapters enters the present chapter; empty when the history is over */
+    /**
+     * @param chapters enters the present chapter; empty when the history is over
+     * @param goesBack whether the agents return to the last release, which a sweep with a hold would rule out
+     */
     QueueWorkload(
             int index,
             StateClient agents,
             SplittableRandom random,
             Supplier<Optional<Chapter>> chapters,
-            Counts counts) {
+            Counts counts,
+            boolean goesBack) {
         this.index = index;
         this.agents = agents;
         this.random = random;
         this.chapters = chapters;
         this.counts = counts;
+        this.goesBack = goesBack;
     }
 
     @Override
@@ -69,7 +75,7 @@ final class QueueWorkload implements Runnable {
 
     private void submitToSweep(QueueClient client, Batch batch) {
         if (random.nextInt(4) > 0) {
-            client.submitToSweep(batch);
+            client.submitToSweep(goesBack ? new Batch(batch.numbers(), false, batch.mayFail()) : batch);
             return;
         }
         // A late repeat would rightly add a forgotten item again or renew a hold, so these have neither.
