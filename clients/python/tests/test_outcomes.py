@@ -20,6 +20,9 @@ from ringrift.worker.outcome import Outcome
 from .agents import until
 from .programs import working
 
+if sys.version_info < (3, 11):
+    from exceptiongroup import ExceptionGroup  # pytest installs this backport.
+
 
 @pytest.mark.parametrize(
     ("status", "error"),
@@ -86,9 +89,8 @@ def test_only_a_suspension_postpones_a_job(error, kind):
     assert Outcome.of_error(error, stopping=False).kind == kind
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="it has no groups of exceptions")
 def test_a_suspension_is_found_in_a_group():
-    group = ExceptionGroup("tasks", [ringrift.RaftDisabled("off")])  # noqa: F821
+    group = ExceptionGroup("tasks", [ringrift.RaftDisabled("off")])
 
     assert Outcome.of_error(group, stopping=False).kind == "postponed"
 
