@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Holds the results of a submitter that releases what it reads. It says so in a header, because the submission is to
- * succeed also while some agents cannot hold results by default.
+ * succeed also during the rolling upgrade from 0.10.0, whose agents cannot hold results by default.
  */
 final class DefaultHolds {
     static final String HEADER = "Ringrift-Hold";
