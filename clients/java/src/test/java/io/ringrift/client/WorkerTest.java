@@ -307,7 +307,7 @@ class WorkerTest {
                 List.of(metrics, Double.NEGATIVE_INFINITY, at.atZone(ZoneId.of("Europe/Paris")), Map.of(at, 1));
 
         assertThat(said("complete", work -> result).path("result").toString()).isEqualTo("""
-                        [{"loss":"NaN","model":"file:///m","at":"2026-01-02T03:04:05Z","took":5400.0,\
+                        [{"loss":"NaN","model":"file:///m","at":"2026-01-02T03:04:05Z","took":5400.000000000,\
                         "day":"2026-01-02","none":null},"-Infinity","2026-01-02T04:04:05+01:00",{"2026-01-02T03:04:05Z":1}]""");
     }
 
