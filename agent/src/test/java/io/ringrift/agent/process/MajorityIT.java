@@ -1,12 +1,14 @@
 package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -76,6 +78,7 @@ class MajorityIT {
             GET /work/stats?by=type
             POST /work-bulk/cancel {"sweep": "s"}
             POST /work-bulk/retry {"sweep": "s"}
+            POST /work-bulk/await {"sweep": "s"}
             POST /work-bulk/acknowledge {"sweep": "s"}
             POST /work-bulk/delete {"sweep": "s"}
             """;
@@ -119,9 +122,18 @@ class MajorityIT {
     /** Returns the other voters once one of them leads. */
     private static List<AgentProcess> killLeader(AgentCluster cluster) {
         cluster.awaitRaft(cluster.agents());
+        // Voters learn each other's versions when they first connect.
+        await().atMost(Duration.ofSeconds(30))
+                .ignoreExceptions()
+                .until(() -> cluster.agents().stream().allMatch(MajorityIT::reachesBothOthers));
         cluster.agent(cluster.awaitLeader().getString("leader")).kill();
         cluster.awaitLeader();
         return cluster.agents().stream().filter(AgentProcess::alive).toList();
+    }
+
+    private static boolean reachesBothOthers(AgentProcess voter) {
+        JsonObject links = voter.get("/raft/status").orElseThrow().getJsonObject("links");
+        return links.getJsonArray("reached").size() == 2;
     }
 
     private static void restart(AgentCluster cluster, List<AgentProcess> voters) {

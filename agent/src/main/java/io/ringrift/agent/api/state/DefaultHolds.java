@@ -43,8 +43,8 @@ final class DefaultHolds {
         if (!HAS_WARNED.getAndSet(true)) {
             LOG.log(
                     Level.WARNING,
-                    "[Raft] Work is submitted without a default hold until every voter is upgraded and"
-                            + " connected. Its results may be forgotten if the replicated state is full.");
+                    "[Raft] Work is submitted without a default hold until every voter has been seen"
+                            + " upgraded. Its results may be forgotten if the replicated state is full.");
         }
         return routes.ask(request, command);
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -256,6 +257,26 @@ class PeerLinkTest {
         assertThat(link.newestEntry()).isEmpty();
         ask(link, 1);
         assertThat(link.newestEntry()).hasValue(EntryKinds.HIGHEST_READ);
+    }
+
+    @Test
+    void anAbsentPeerCountsAsUpgradedUntilItReturnsOlder() throws Exception {
+        PeerPort upgraded = listen(ANSWERS, this::twice);
+        ask(link, 1);
+        upgraded.close();
+        assertThatThrownBy(() -> ask(link, 1)).isInstanceOf(ExecutionException.class);
+        assertThatThrownBy(() -> ask(link, 1)).isInstanceOf(ExecutionException.class);
+        assertThat(link.newestEntry()).hasValue(EntryKinds.HIGHEST_READ);
+
+        ServerSocket older = closing(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+        addresses.put(ANSWERS, new Address("127.0.0.1", older.getLocalPort()));
+        await().until(() -> !asked(link, 1).isDone());
+        try (Socket caller = older.accept()) {
+            new Frame(Frame.Kind.HELLO, Hello.NEWEST, 0, new byte[] {0, 0, 0, EntryKinds.READ_BY_ALL})
+                    .writeTo(caller.getOutputStream());
+            await().until(() -> link.newestEntry().equals(OptionalInt.of(EntryKinds.READ_BY_ALL)));
+        }
+        await().until(() -> link.newestEntry().isEmpty());
     }
 
     @ParameterizedTest
