@@ -22,11 +22,13 @@ from .agents import until
 from .programs import Programs, all_end, working
 
 
-def test_no_progress_ends_a_job_or_its_heartbeats(client: ringrift.Client, work_type: str) -> None:
+def test_a_job_that_catches_a_refused_progress_goes_on(client: ringrift.Client, work_type: str) -> None:
     @client.worker(work_type)
     def train(work: ringrift.Work) -> object:
-        for odd in (threading.Lock(), "x" * 10**6, 10**100, {"k" * 5000: 1}):
-            work.progress(odd)
+        for odd in (threading.Lock(), "x" * 10**6, {"k" * 5000: 1}):
+            with pytest.raises(ValueError, match="The progress"):
+                work.progress(odd)
+        work.progress(10**100)
         state: dict[str, object] = {"loss": math.nan}
         work.progress(state)
         state["model"] = object()
