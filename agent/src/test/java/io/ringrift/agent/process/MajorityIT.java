@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three voters are enough for the first use of every feature. */
 class MajorityIT {
-    private static final String LEASED_WORK = "{\"work_type\": \"t\", \"heartbeat_seconds\": 600}";
     private static final String SWEEP = "{\"work_type\": \"t\", \"items\": [{\"number\": 1}]}";
 
     /** Each line has a method, a path whose parameter is in braces, and perhaps a body. */
