@@ -80,7 +80,7 @@ class UnreadResultsProperties {
         }
 
         List<String> submit(String name) {
-            Style style = Style.values()[random.nextInt(Style.values().length)];
+            Style style = List.of(Style.values()).get(random.nextInt(Style.values().length));
             isExplicit = style == Style.EXPLICIT_SWEEP;
             List<String> ids = new ArrayList<>();
             for (int number = 1; number <= ITEMS; number++) {
