@@ -17,8 +17,7 @@ public final class SafeResults {
 
     /** The kind of an entry with these encoded requests, unless they need a higher one. */
     public static int entryKind(List<byte[]> requests, WritableKinds kinds) {
-        boolean maySwitch = kinds.applied() < EntryKinds.SAFE_RESULTS && kinds.newest() >= EntryKinds.SAFE_RESULTS;
-        return maySwitch && requests.stream().anyMatch(SafeResults::needsThem)
+        return kinds.mayBegin(EntryKinds.SAFE_RESULTS) && requests.stream().anyMatch(SafeResults::needsThem)
                 ? EntryKinds.SAFE_RESULTS
                 : EntryKinds.USUAL;
     }

@@ -13,7 +13,7 @@ public final class SubmissionChecks {
 
     /** Returns the encoded answer as a client is to get it. */
     public static byte[] offer(byte[] answer, WritableKinds kinds) {
-        if (kinds.applied() >= EntryKinds.SAFE_RESULTS || kinds.newest() < EntryKinds.SAFE_RESULTS) {
+        if (!kinds.mayBegin(EntryKinds.SAFE_RESULTS)) {
             return answer;
         }
         try {
