@@ -100,13 +100,16 @@ class ClusterActionsIT {
     @Test
     void aBackupIsRestoredTriedScheduledAndRemoved() {
         create("kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: backups}, spec: {" + CLAIM + "}");
-        run(3, RAFT + ", backup: {schedule: '0 3 * * *', claimName: backups, restore: IfEmpty}");
+        // Real agents await the restore from their start on. Any other report would be a reason for a trial.
+        reportState(true);
+        cluster.create("{replicas: 3, " + RAFT
+                        + ", backup: {schedule: '0 3 * * *', claimName: backups, restore: IfEmpty}}")
+                .run(3);
         Resource<CronJob> cronJob = cluster.client
                 .resources(CronJob.class)
                 .inNamespace(cluster.namespace)
                 .withName("demo-backup");
 
-        reportState(true);
         await().until(this::jobs, List.of("demo-restore")::equals);
         assertThat(cronJob.require().getSpec().getSuspend()).isTrue();
 
@@ -381,7 +384,7 @@ class ClusterActionsIT {
     private void reportState(boolean awaitsRestore) {
         JsonObject state = JsonObject.of(
                 "bytes", 0, "limit_bytes", 1_000, "work", JsonObject.of(), "awaits_restore", awaitsRestore);
-        cluster.nodes.agents().forEach(agent -> agent.overrideStatus(Map.of("/replicated_state", state)));
+        cluster.nodes.overrideStatus(Map.of("/replicated_state", state));
     }
 
     private List<String> jobs() {

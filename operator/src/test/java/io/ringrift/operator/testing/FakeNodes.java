@@ -49,6 +49,7 @@ public final class FakeNodes implements AutoCloseable {
     private volatile boolean newPodsAreReady = true;
     private volatile boolean apart;
     private volatile boolean newPodsStandBy;
+    private volatile Map<String, Object> statusOverrides = Map.of();
     private volatile String leader;
     private volatile long epoch;
 
@@ -174,6 +175,12 @@ public final class FakeNodes implements AutoCloseable {
         }));
     }
 
+    /** From now on each agent's status has these values, also that of agents which start later. */
+    public void overrideStatus(Map<String, Object> values) {
+        statusOverrides = values;
+        agents.values().forEach(agent -> agent.overrideStatus(values));
+    }
+
     /** Says whether pods that are made from now on become ready. */
     public void newPodsAreReady(boolean ready) {
         newPodsAreReady = ready;
@@ -280,6 +287,7 @@ public final class FakeNodes implements AutoCloseable {
                 name,
                 new FakeAgent(VERTX, name, address, port, of(ordinal, mounts.runtime()), mounts.token(), mounts.tls()));
         agents.get(name).share(queue);
+        agents.get(name).overrideStatus(statusOverrides);
         Pod pod = new PodBuilder()
                 .withNewMetadataLike(workload.getSpec().getTemplate().getMetadata())
                 .withName(name)
