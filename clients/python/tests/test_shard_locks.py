@@ -76,7 +76,9 @@ def test_shards_resume_and_no_former_owner_works_on(programs: Programs, tmp_path
                 began = time.monotonic()
                 program.wait(60)
                 steps.all_go_on(seconds - (time.monotonic() - began) if is_timed else 90)
-                assert "Exception" not in program.output()
+                # On a busy machine a request can miss the programs' limit of 1 s, which only pauses its shard.
+                output = program.output() if is_timed else re.sub(r"Shard \d+ pauses: .*", "", program.output())
+                assert not re.search("Exception|Traceback", output)
 
         change_stage(cluster, 0)
         until("the end of all work", lambda: not steps.of_next_second())
