@@ -24,7 +24,7 @@ from ringrift.lead_call import CallState, LeadCall
 
 from .agents import Cluster, until
 from .manual import blocks
-from .programs import MARK, RINGRIFT, Program, Programs, alive, all_end, needs_proc
+from .programs import MARK, RINGRIFT, Program, Programs, alive, all_end, java_command, needs_proc
 from .test_leadership import pretend_to_have_led_for_a_day
 
 pytestmark = pytest.mark.usefixtures("environment")
@@ -216,14 +216,35 @@ def start(cluster):
 ringrift.Client().lead(start, grace=0, fenced=True)
 """
 
+JAVA_TWIN = """
+import java.nio.file.*;
 
-@pytest.mark.parametrize("kind", ["function", "command", pytest.param("without a token", marks=needs_proc)])
+class Twin {
+    public static void main(String[] arguments) {
+        io.ringrift.client.RingRift.builder().build().leadership().fenced().grace(java.time.Duration.ZERO)
+                .run(cluster -> Files.writeString(Path.of("led-" + ProcessHandle.current().pid()), ""));
+    }
+}
+"""
+
+
+@pytest.mark.parametrize(
+    "kind",
+    [
+        "function",
+        "command",
+        pytest.param("without a token", marks=needs_proc),
+        pytest.param("Java without a token", marks=needs_proc),
+    ],
+)
 def test_one_process_of_a_program_leads_and_another_takes_over(programs: Programs, kind: str) -> None:
     (programs.directory / "twin.py").write_text(TWIN)
     command = [sys.executable, "twin.py"]
     if kind == "command":
         command = [*RINGRIFT, "lead", "--fenced", "--grace=0", "--", "sh", "-c", "touch led-$$; exec sleep 600"]
-    environment = {"RINGRIFT_CLUSTER_AUTH_TOKEN": ""} if kind == "without a token" else {}
+    elif "Java" in kind:
+        command = java_command(JAVA_TWIN, programs.directory)
+    environment = {"RINGRIFT_CLUSTER_AUTH_TOKEN": ""} if "without a token" in kind else {}
 
     def leaders() -> int:
         return len(list(programs.directory.glob("led-*")))
@@ -231,6 +252,8 @@ def test_one_process_of_a_program_leads_and_another_takes_over(programs: Program
     first = programs.start(*command, **environment)
     until("the first leader", leaders)
     second = programs.start(*command, **environment)
+    if environment:
+        second.logged("Cannot register")
     lead(programs, "def start(c): c.sleep(1.5); mark('other')", **environment)
     programs.marked("other")
     assert leaders() == 1

@@ -148,11 +148,16 @@ final class LeaderWatch {
 
     private void ask() {
         Class<?> lastError = null;
-        try {
+        try (PodLock lock = new PodLock(agent.transport().urls() + name)) {
             while (!Thread.currentThread().isInterrupted()) {
                 long asked = System.nanoTime();
                 try {
-                    heard(request(), asked);
+                    Optional<JsonNode> answer = request();
+                    if (answer.isEmpty()) {
+                        await(lock);
+                        continue;
+                    }
+                    heard(answer.get(), asked);
                     lastError = null;
                 } catch (RingRiftException failed) {
                     // After a stall, the request's time is used up through no fault of the agent.
@@ -173,6 +178,12 @@ final class LeaderWatch {
         }
     }
 
+    private static void await(PodLock lock) {
+        while (!lock.tryLock()) {
+            Transport.sleep(ASK_EVERY, "the wait for leadership");
+        }
+    }
+
     private synchronized void heard(JsonNode answer, long asked) {
         long made = asked + TimeUnit.MILLISECONDS.toNanos(answer.path("held_ms").asLong());
         Leader leader = Leader.of(answer);
@@ -186,24 +197,26 @@ final class LeaderWatch {
         return !(fenced && tenure.isSuperseded());
     }
 
-    private JsonNode request() {
-        if (registers) {
-            Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
-            if (needsName()) {
-                body.put("name", name);
-            }
-            try {
-                return agent.repeat(task + "/renew", body, ASK_EVERY);
-            } catch (ApiException refused) {
-                if (!refused.is("UNAUTHORIZED", "FORBIDDEN")) {
-                    throw refused;
-                }
-                fallBack(refused);
-            } catch (ConfigurationException noCredential) {
-                fallBack(noCredential);
-            }
+    /** Returns nothing once, when the agent has refused to register the task. */
+    private Optional<JsonNode> request() {
+        if (!registers) {
+            return Optional.of(agent.get("/leader?lead=true"));
         }
-        return agent.get("/leader?lead=true");
+        Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
+        if (needsName()) {
+            body.put("name", name);
+        }
+        try {
+            return Optional.of(agent.repeat(task + "/renew", body, ASK_EVERY));
+        } catch (ApiException refused) {
+            if (!refused.is("UNAUTHORIZED", "FORBIDDEN")) {
+                throw refused;
+            }
+            fallBack(refused);
+        } catch (ConfigurationException noCredential) {
+            fallBack(noCredential);
+        }
+        return Optional.empty();
     }
 
     private void fallBack(RingRiftException why) {
@@ -213,7 +226,6 @@ final class LeaderWatch {
         registers = false;
         Log.write(
                 Level.WARNING,
-                "Cannot register with the agent, so each handover takes the full wait, and the task runs in each JVM"
-                        + " of the leader's pod: " + why.getMessage());
+                "Cannot register with the agent, so each handover takes the full wait: " + why.getMessage());
     }
 }
