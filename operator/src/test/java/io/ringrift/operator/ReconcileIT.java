@@ -424,7 +424,7 @@ class ReconcileIT {
     void namesAgentsThatLeaveReadsOpenAndRevokesAnOldToken() {
         try (var cluster = cluster("closed").create("{stage: 0, replicas: 3}").run(3)) {
             cluster.awaitCondition("Ready", "True");
-            cluster.nodes.agents().forEach(agent -> agent.overrideStatus(Map.of("/protect_reads", false)));
+            cluster.nodes.overrideStatus(Map.of("/protect_reads", false));
             cluster.awaitCondition("ReadsProtected", "False");
             assertThat(cluster.condition("ReadsProtected").getMessage()).contains("still open at", "closed-");
 

@@ -74,7 +74,7 @@ class WiringIT {
 
     @AfterEach
     void repair() {
-        cluster.nodes.agents().forEach(agent -> agent.overrideStatus(Map.of()));
+        cluster.nodes.overrideStatus(Map.of());
         cluster.edit("{rollout: {prometheus: null}}");
     }
 
