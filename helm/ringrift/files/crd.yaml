@@ -317,9 +317,10 @@ spec:
                     type: "integer"
                   leaderNeeds:
                     description: "What the leader's pod needs: Agent, RunningWorkload\
-                      \ (the default) or ReadyWorkload. If its containers have lacked\
-                      \ this for 10 s, the operator moves leadership to a pod that\
-                      \ has it."
+                      \ (the default) or ReadyWorkload. If it has lacked this for\
+                      \ 10 s, the operator moves leadership to a pod that has it.\
+                      \ Where a program asks to lead, the workload runs while that\
+                      \ program asks; elsewhere, while all containers run."
                     enum:
                     - "Agent"
                     - "ReadyWorkload"

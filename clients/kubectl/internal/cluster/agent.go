@@ -62,7 +62,8 @@ type AgentStatus struct {
 	Disk        *Disk    `json:"disk"`
 	DiskProblem string   `json:"disk_problem"`
 	Lead        struct {
-		Unfenced bool `json:"unfenced"`
+		Unfenced bool   `json:"unfenced"`
+		Program  string `json:"program"`
 	} `json:"lead"`
 }
 

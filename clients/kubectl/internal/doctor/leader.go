@@ -15,13 +15,20 @@ func (e *examination) leader() {
 		return
 	}
 	pod := e.Snapshot.Pods[at]
-	if pod.Ready || pod.Ending || !pod.AgentReady {
+	if pod.Ending || !pod.AgentReady {
 		return
 	}
+	program := e.leadProgram(name)
+	asks := program == "asking" || program == "slow"
 	words, needs := name+" leads, but its workload is not ready", "ReadyWorkload"
-	if pod.Trouble != "" {
+	switch {
+	case pod.Ready && program == "silent":
+		words, needs = name+" leads, but its program has stopped asking to lead", "RunningWorkload"
+	case pod.Ready:
+		return
+	case pod.Trouble != "" && !asks:
 		words, needs = name+" leads, but its "+pod.Trouble, "RunningWorkload"
-	} else if e.resource.StandsBy(pod) {
+	case e.resource.StandsBy(pod):
 		return
 	}
 	do := "If your program runs only on the leader, set spec.consensus.leaderNeeds: " + needs + "."
@@ -29,4 +36,14 @@ func (e *examination) leader() {
 		do = "Leadership moves after 10 s, but only to a pod whose workload works; under Raft, to a voter. The Events show each attempt."
 	}
 	e.find(0, Warning, "leader", words, do)
+}
+
+// leadProgram is what a member's agent says of the program that asks it to lead.
+func (e *examination) leadProgram(member string) string {
+	for _, agent := range e.answered {
+		if agent.Member == member {
+			return agent.Status.Lead.Program
+		}
+	}
+	return ""
 }

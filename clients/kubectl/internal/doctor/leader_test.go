@@ -27,3 +27,16 @@ func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
 		}
 	}
 }
+
+func TestReportsALeaderWhoseProgramIsSilentInAReadyPod(t *testing.T) {
+	for program, want := range map[string]bool{"silent": true, "asking": false, "none": false} {
+		facts := healthy(t, 0)
+		facts.Snapshot.Resource.Status.Consensus.Leader = "demo-1"
+		pod := &facts.Snapshot.Pods[1]
+		pod.Ready, pod.AgentReady = true, true
+		facts.Agents[1].Status.Lead.Program = program
+		if slices.ContainsFunc(Examine(facts), func(f Finding) bool { return f.Subject == "leader" }) != want {
+			t.Errorf("%s: want a finding: %t", program, want)
+		}
+	}
+}

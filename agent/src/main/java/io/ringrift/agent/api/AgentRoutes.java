@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -156,7 +157,15 @@ final class AgentRoutes {
                 .put("data_dir", dataDirectory.get())
                 .put("storage_problem", storageProblem.get().orElse(null))
                 .put("loss_problem", state.lossProblem().orElse(null))
-                .put("lead", JsonObject.of("leaderless_ms", lead.leaderless().toMillis(), "unfenced", lead.unfenced()))
+                .put(
+                        "lead",
+                        JsonObject.of(
+                                "leaderless_ms",
+                                lead.leaderless().toMillis(),
+                                "unfenced",
+                                lead.unfenced(),
+                                "program",
+                                succession.program().name().toLowerCase(Locale.ROOT)))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -53,7 +53,7 @@ class ReadRoutesTest {
                    "raft": {"enabled": false, "available": false},
                    "hybrid_status": {"swim_fallback_active": false, "raft_fallback_active": true}},
                  "data_dir": "writable", "storage_problem": null, "loss_problem": null, "disk": null, "disk_problem": null,
-                 "replicated_state": null, "certificate_not_after": null, "lead": {"leaderless_ms": 0, "unfenced": false},
+                 "replicated_state": null, "certificate_not_after": null, "lead": {"leaderless_ms": 0, "unfenced": false, "program": "none"},
                  "protect_reads": false, "token_ring": null,
                  "limited_tokens_digest": "e3b0c44298fc1c14", "incidents": {"count": 0, "latest": []}, "faults": [], "cpu": null,
                  "peers": [{"node_id": "demo-1", "state": "SUSPECTED", "membership_mode": "http", "consensus_mode": "bully",
@@ -183,8 +183,25 @@ class ReadRoutesTest {
         }
     }
 
+    @Test
+    void theStatusSaysWhetherAProgramAsksToLead() {
+        try (TestAgent agent = TestAgent.standard()) {
+            agent.get("/leader");
+            agent.get("/leader");
+            assertThat(lead(agent).getString("program")).isEqualTo("none");
+
+            agent.get("/leader?lead=true");
+            agent.get("/leader?lead=true");
+            assertThat(lead(agent).getString("program")).isEqualTo("asking");
+        }
+    }
+
+    private static JsonObject lead(TestAgent agent) {
+        return TestAgent.json(agent.get("/status")).getJsonObject("lead");
+    }
+
     private static boolean isUnfenced(TestAgent agent) {
-        return TestAgent.json(agent.get("/status")).getJsonObject("lead").getBoolean("unfenced");
+        return lead(agent).getBoolean("unfenced");
     }
 
     @Test

@@ -69,8 +69,9 @@ public record ConsensusSpec(
 
         // It has no default in the CRD, so that the digest of a resource without it stays what it was.
         @JsonPropertyDescription(
-                "What the leader's pod needs: Agent, RunningWorkload (the default) or ReadyWorkload. If its containers"
-                        + " have lacked this for 10 s, the operator moves leadership to a pod that has it.")
+                "What the leader's pod needs: Agent, RunningWorkload (the default) or ReadyWorkload. If it has"
+                        + " lacked this for 10 s, the operator moves leadership to a pod that has it. Where a program"
+                        + " asks to lead, the workload runs while that program asks; elsewhere, while all containers run.")
         LeaderNeeds leaderNeeds,
 
         @JsonPropertyDescription(

@@ -22,6 +22,9 @@ public final class LeaderPlanner {
     /** A single crash is repaired sooner than this by the kubelet. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** Programs that start together do not begin to ask at the same moment. */
+    private static final Duration PATIENCE_WITH_A_START = Duration.ofSeconds(30);
+
     /** A crash loop runs now and then, so its trouble is over only when it has run this long. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
 
@@ -30,15 +33,17 @@ public final class LeaderPlanner {
 
     private final LeaderView view;
     private final ClusterObservation seen;
+    private final Fitness fitness;
     private final Optional<Move> lastMove;
     private final Map<String, Instant> troubleSince = new HashMap<>();
 
     private LeaderPlanner(LeaderView view, History history) {
         this.view = view;
         this.seen = view.seen();
+        this.fitness = new Fitness(view.needs(), seen);
         this.lastMove = history.lastMove();
         seen.pods().values().stream()
-                .filter(pod -> !meetsNeed(pod) || restartedWithin(pod, RECOVERY))
+                .filter(pod -> !fitness.canLead(pod) || (fitness.restartsCount(pod) && restartedWithin(pod, RECOVERY)))
                 .forEach(pod ->
                         troubleSince.put(pod.uid(), history.troubleSince().getOrDefault(pod.uid(), view.now())));
     }
@@ -52,27 +57,28 @@ public final class LeaderPlanner {
         Optional<PodObservation> leader = seen.leader()
                 .filter(name -> seen.isPresent(name) && seen.report(name).isPresent())
                 .map(seen.pods()::get)
-                .filter(pod -> !meetsNeed(pod));
+                .filter(pod -> !fitness.canLead(pod));
         // If all workloads are down, an event will tell when one runs again.
         if (leader.isEmpty()
                 || view.drillRunning()
-                || seen.pods().values().stream().noneMatch(this::meetsNeed)) {
+                || seen.pods().values().stream().noneMatch(fitness::canLead)) {
             return new LeaderPlan(Optional.empty(), recovery(), history(lastMove));
         }
+        Lack lack = fitness.lack(leader.get()).orElseThrow();
         Instant since = troubleSince.get(leader.get().uid());
         int futile = lastMove.filter(last -> since.isBefore(last.at().plus(RECOVERY)))
                 .map(last -> last.futileBefore() + 1)
                 .orElse(0);
         Instant due = Collections.max(List.of(
-                since.plus(PATIENCE),
+                since.plus(lack == Lack.NOT_ASKING ? PATIENCE_WITH_A_START : PATIENCE),
                 lastMove.map(last -> last.at().plus(backoff(futile))).orElse(since)));
         if (view.now().isBefore(due)) {
             return new LeaderPlan(Optional.empty(), Optional.of(Duration.between(view.now(), due)), history(lastMove));
         }
         ObservedLeadership leadership = seen.leadership().orElseThrow();
         boolean byRaft = leadership.source().equals(Optional.of("raft"));
-        Optional<Move> move = successor(leadership.epoch(), byRaft)
-                .map(to -> new Move(leader.get().name(), to, byRaft, view.now(), futile));
+        Optional<Move> move = successor(leader.get(), leadership.epoch(), byRaft)
+                .map(to -> new Move(leader.get().name(), to, lack, byRaft, view.now(), futile));
         // No event tells that a restarted workload has stayed up, or that a request has failed.
         return new LeaderPlan(move, Optional.of(PATIENCE.dividedBy(2)), history(move.or(() -> lastMove)));
     }
@@ -95,7 +101,7 @@ public final class LeaderPlanner {
                 List.of(PATIENCE.multipliedBy(1L << Math.min(futile - 1, MOST_DOUBLINGS)), LONGEST_BACKOFF));
     }
 
-    private Optional<String> successor(long epoch, boolean byRaft) {
+    private Optional<String> successor(PodObservation leader, long epoch, boolean byRaft) {
         Stream<String> electable = byRaft ? workingVoters() : seen.members().stream();
         return electable
                 .filter(seen::isPresent)
@@ -103,8 +109,9 @@ public final class LeaderPlanner {
                         .filter(report -> report.epoch() == epoch)
                         .isPresent())
                 .map(seen.pods()::get)
-                .filter(pod -> meetsNeed(pod) && !restartedWithin(pod, PATIENCE))
+                .filter(pod -> fitness.doesBetter(pod, leader) && !restartedWithin(pod, PATIENCE))
                 .min(Comparator.comparing(this::wasLastChoice)
+                        .thenComparing(pod -> !fitness.asks(pod))
                         .thenComparing(pod -> troubleSince.containsKey(pod.uid()))
                         .thenComparing(pod -> view.goingSoon().contains(pod.name())))
                 .map(PodObservation::name);
@@ -123,14 +130,6 @@ public final class LeaderPlanner {
                         .flatMap(AgentReport::raft)
                         .filter(AgentReport.RaftPeer::available)
                         .isPresent());
-    }
-
-    private boolean meetsNeed(PodObservation pod) {
-        return switch (view.needs()) {
-            case AGENT -> true;
-            case RUNNING_WORKLOAD -> pod.workload().running();
-            case READY_WORKLOAD -> pod.workload().running() && pod.workload().ready();
-        };
     }
 
     private boolean restartedWithin(PodObservation pod, Duration time) {

@@ -52,7 +52,8 @@ public record AgentReport(
         List<Fault> faults,
         DataDirectory dataDirectory,
         Optional<String> diskRoom,
-        Optional<String> foreignDisk)
+        Optional<String> foreignDisk,
+        LeadProgram program)
         implements AgentReportBuilder.With {
     public AgentReport {
         fallbacks = List.copyOf(fallbacks);

@@ -7,6 +7,7 @@ import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.DataDirectory;
+import io.ringrift.operator.observation.LeadProgram;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import java.time.Duration;
@@ -170,6 +171,16 @@ class StatusDocumentTest {
                         .orElseThrow()
                         .lostState())
                 .isEmpty();
+    }
+
+    @Test
+    void anAgentThatSaysNothingOfItsProgramLeavesThatUnclear() {
+        assertThat(StatusDocument.read("{\"node_id\": \"a\", \"lead\": {\"program\": \"silent\"}}")
+                        .report()
+                        .program())
+                .isEqualTo(LeadProgram.SILENT);
+        assertThat(StatusDocument.read("{\"node_id\": \"a\"}").report().program())
+                .isEqualTo(LeadProgram.UNCLEAR);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ringrift.operator.leader.LeaderPlan.History;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.LeadProgram;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.Reports;
 import io.ringrift.operator.observation.WorkloadState;
@@ -33,6 +34,7 @@ class LeaderPlannerTest {
     private List<String> voters = List.of();
     private Set<String> goingSoon = Set.of();
     private Set<String> leaving = Set.of();
+    private BiFunction<String, Integer, LeadProgram> programs = (pod, at) -> LeadProgram.NONE;
     private boolean drill;
     private boolean agentsObey = true;
     private int second;
@@ -120,6 +122,62 @@ class LeaderPlannerTest {
         assertThat(moves).containsExactly("60 demo-3");
     }
 
+    @Test
+    void aCrashingNeighbourDoesNotMoveAProgramThatAsks() {
+        for (LeadProgram program : List.of(LeadProgram.ASKING, LeadProgram.SLOW)) {
+            programs = (pod, at) -> program;
+            run(300, (pod, at) -> crashing(at + 20 * MEMBERS.indexOf(pod), 80, 30, at));
+        }
+        assertThat(moves).isEmpty();
+    }
+
+    @Test
+    void aSilentProgramLosesTheLeadershipWhateverTheContainersDo() {
+        programs = (pod, at) -> pod.equals("demo-2") ? LeadProgram.ASKING : LeadProgram.SILENT;
+        run(100, (pod, at) -> WorkloadState.DOWN);
+        programs = (pod, at) -> pod.equals("demo-3") ? LeadProgram.SLOW : LeadProgram.SILENT;
+        run(100, (pod, at) -> UP);
+
+        assertThat(moves).containsExactly("10 demo-2", "110 demo-3");
+        assertThat(history.lastMove().orElseThrow().why()).isEqualTo(Lack.STOPPED_ASKING);
+    }
+
+    @Test
+    void aProgramThatNeverAsksHasHalfAMinuteAfterTheFirstOneThatDoes() {
+        programs = (pod, at) -> at >= (pod.equals("demo-0") ? 120 : 100) ? LeadProgram.ASKING : LeadProgram.NONE;
+        run(200, (pod, at) -> UP);
+        assertThat(moves).isEmpty();
+
+        programs = (pod, at) -> pod.equals("demo-3") ? LeadProgram.ASKING : LeadProgram.NONE;
+        run(100, (pod, at) -> UP);
+        assertThat(moves).containsExactly("230 demo-3");
+    }
+
+    @Test
+    void theLeaderStaysIfNoOtherProgramIsKnownToAsk() {
+        for (LeadProgram other : List.of(LeadProgram.SILENT, LeadProgram.UNCLEAR, LeadProgram.NONE)) {
+            programs = (pod, at) -> pod.equals("demo-0") ? LeadProgram.SILENT : other;
+            run(100, (pod, at) -> UP);
+        }
+        assertThat(moves).isEmpty();
+    }
+
+    @Test
+    void theContainersDecideWhereTheAgentCannotTell() {
+        programs = (pod, at) -> pod.equals("demo-2") ? LeadProgram.ASKING : LeadProgram.UNCLEAR;
+        run(100, (pod, at) -> UP);
+        run(100, (pod, at) -> pod.equals("demo-0") ? WorkloadState.DOWN : UP);
+        assertThat(moves).containsExactly("110 demo-2");
+    }
+
+    @Test
+    void readyWorkloadNeedsReadinessOfAProgramThatAsksToo() {
+        needs = LeaderNeeds.READY_WORKLOAD;
+        programs = (pod, at) -> LeadProgram.ASKING;
+        run(60, (pod, at) -> pod.equals("demo-2") ? UP : UNREADY);
+        assertThat(moves).containsExactly("10 demo-2");
+    }
+
     private static WorkloadState crashing(int at, int period, int down) {
         return crashing(at, period, down, at);
     }
@@ -157,7 +215,7 @@ class LeaderPlannerTest {
     }
 
     private AgentReport report(String member) {
-        AgentReport report = Reports.healthy(member, 1, leader, 4);
+        AgentReport report = Reports.healthy(member, 1, leader, 4).withProgram(programs.apply(member, second));
         return voters.isEmpty()
                 ? report
                 : Reports.withRaft(report, Reports.peer(leader, 1, voters.toArray(String[]::new)))

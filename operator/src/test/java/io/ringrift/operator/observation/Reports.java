@@ -50,7 +50,8 @@ public final class Reports {
                 List.of(),
                 DataDirectory.WRITABLE,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                LeadProgram.NONE);
     }
 
     /** The same agent, which has refused a configuration. */

@@ -3,6 +3,7 @@ package io.ringrift.agent.succession.io;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.LapsedLeaseQueue;
 import io.ringrift.agent.succession.LeadStatistics;
+import io.ringrift.agent.succession.ProgramWatch;
 import io.ringrift.agent.succession.Succession;
 import io.ringrift.agent.succession.Succession.Answer;
 import io.ringrift.agent.succession.Succession.Notice;
@@ -38,6 +39,7 @@ public final class SuccessionService {
     private final LapsedLeaseQueue lease;
     private final Succession succession = new Succession();
     private final LeadStatistics statistics = new LeadStatistics();
+    private final ProgramWatch program = new ProgramWatch();
     private final Map<String, Poll> polls = new HashMap<>();
     private final AtomicInteger noticesInFlight = new AtomicInteger();
 
@@ -73,6 +75,7 @@ public final class SuccessionService {
             return Optional.empty();
         }
         heard(Optional.of(id), now);
+        program.renewed(now);
         // A client that has sent another request no longer waits for the earlier one.
         answer(id, now);
         Poll poll = new Poll(now, Promise.promise());
@@ -105,9 +108,15 @@ public final class SuccessionService {
 
     /** See {@link Succession#heardUntracked}. */
     public synchronized void heardUntracked() {
-        Duration now = view.get().now();
+        AgentView present = view.get();
+        Duration now = present.now();
         succession.heardUntracked(now);
         heard(Optional.empty(), now);
+        program.polled(present.leadership().leader().equals(Optional.of(present.nodeId())), now);
+    }
+
+    public synchronized ProgramWatch.State program() {
+        return program.state(view.get().now());
     }
 
     public synchronized LeadStatistics.Report statistics() {

@@ -1,0 +1,113 @@
+package io.ringrift.agent.succession;
+
+import static io.ringrift.agent.time.Durations.max;
+import static io.ringrift.agent.time.Durations.min;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Tells from its requests whether the program behind this agent still asks to lead, so that the operator can move a
+ * leader whose code runs nowhere. A task must renew without a break. A program that polls has promised no pace, so it
+ * is measured against its own. Pure, and not thread-safe.
+ */
+public final class ProgramWatch {
+    /** A client asks twice a second, and stops its function after 2 s without an answer. */
+    private static final Duration PROMPT = Duration.ofSeconds(3);
+
+    /** The kubelet restarts a crashing program more slowly than this, and such restarts must not pass for a pace. */
+    private static final Duration SLOWEST_PACE = Duration.ofMinutes(1);
+
+    /** A poll is late after this many of the usual gaps. */
+    private static final int LATE_AFTER_GAPS = 2;
+
+    /** Polls have ended after this many of the longest gap. */
+    private static final int ENDED_AFTER_GAPS = 3;
+
+    /** A program that polls may work between two polls. */
+    private static final Duration LONGEST_ACTION = Duration.ofSeconds(20);
+
+    /** Fewer polls, or a shorter burst of them, do not show how long the program pauses. */
+    private static final int ENOUGH_POLLS = 3;
+
+    private static final Duration ENOUGH_POLLING = Duration.ofSeconds(5);
+
+    /** A server may ask only while it starts, and must be judged by its containers afterwards. */
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+
+    public enum State {
+        /** No program has asked, or it fell silent long ago. */
+        NONE,
+        ASKING,
+        /** It polls less often than a client does, but on time. */
+        SLOW,
+        /** It has polled, and may be pausing or gone. */
+        UNCLEAR,
+        SILENT
+    }
+
+    private Optional<Duration> renewed = Optional.empty();
+    private Optional<Duration> polled = Optional.empty();
+    private Optional<Duration> lastGap = Optional.empty();
+
+    /** The shorter of the last two gaps, so that one outage does not count as a pace. */
+    private Optional<Duration> pace = Optional.empty();
+
+    private boolean led;
+    private int polls;
+    private Duration firstPoll = Duration.ZERO;
+    private Duration longestGap = Duration.ZERO;
+
+    public void renewed(Duration now) {
+        renewed = Optional.of(now);
+    }
+
+    /** @param leads whether this agent leads */
+    public void polled(boolean leads, Duration now) {
+        Duration gap = now.minus(polled.orElse(now));
+        if (polled.isPresent()) {
+            pace = Optional.of(min(gap, lastGap.orElse(gap)));
+            lastGap = Optional.of(gap);
+        }
+        // A leader has work to do between its polls, so the pauses of a standby say nothing about it.
+        if (polled.isEmpty() || (leads && !led)) {
+            polls = 1;
+            firstPoll = now;
+            longestGap = Duration.ZERO;
+        } else {
+            polls = Math.min(polls + 1, ENOUGH_POLLS);
+            longestGap = max(longestGap, gap);
+        }
+        led = leads;
+        polled = Optional.of(now);
+    }
+
+    public State state(Duration now) {
+        State ofPolls = polled.map(last -> ofPolls(last, now.minus(last))).orElse(State.NONE);
+        if (renewed.isEmpty()) {
+            return ofPolls;
+        }
+        Duration silence = now.minus(renewed.get());
+        if (silence.compareTo(PROMPT) <= 0) {
+            return State.ASKING;
+        }
+        boolean polledSince =
+                polled.filter(last -> last.compareTo(renewed.get()) > 0).isPresent();
+        return polledSince || ofPolls == State.SLOW ? ofPolls : ended(silence);
+    }
+
+    private State ofPolls(Duration last, Duration silence) {
+        Optional<Duration> kept = pace.filter(gap -> gap.compareTo(SLOWEST_PACE.plus(PROMPT)) <= 0)
+                .filter(gap -> silence.compareTo(max(PROMPT, gap.multipliedBy(LATE_AFTER_GAPS))) <= 0);
+        if (kept.isPresent()) {
+            return kept.get().compareTo(PROMPT) <= 0 ? State.ASKING : State.SLOW;
+        }
+        boolean pausesAreKnown = polls >= ENOUGH_POLLS && last.minus(firstPoll).compareTo(ENOUGH_POLLING) >= 0;
+        Duration longestPause = max(LONGEST_ACTION, longestGap.multipliedBy(ENDED_AFTER_GAPS));
+        return pausesAreKnown && silence.compareTo(longestPause) > 0 ? ended(silence) : State.UNCLEAR;
+    }
+
+    private static State ended(Duration silence) {
+        return silence.compareTo(FORGET_AFTER) < 0 ? State.SILENT : State.NONE;
+    }
+}
