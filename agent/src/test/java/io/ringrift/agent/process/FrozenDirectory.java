@@ -51,13 +51,13 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             POST /work {"work_id": "#-leased", "work_type": "#-busy", "heartbeat_seconds": 86400}
             POST /work {"work_id": "#-held", "work_type": "#-busy", "hold_seconds": 86400}
             POST /work/claim {"node_id": "worker", "work_types": ["#-busy"], "max": 10}
-            POST /work/#-completed/start {"node_id": "worker"}
-            POST /work/#-completed/complete {"node_id": "worker", "result": {"loss": 0.5}}
-            POST /work/#-held/start {"node_id": "worker"}
-            POST /work/#-held/complete {"node_id": "worker", "result": 2}
-            POST /work/#-failed/fail {"node_id": "worker", "error": "no data"}
-            POST /work/#-running/start {"node_id": "worker"}
-            POST /work/#-leased/start {"node_id": "worker"}
+            POST /work/#-completed/start {"node_id": "worker", "attempt": 1}
+            POST /work/#-completed/complete {"node_id": "worker", "attempt": 1, "result": {"loss": 0.5}}
+            POST /work/#-held/start {"node_id": "worker", "attempt": 1}
+            POST /work/#-held/complete {"node_id": "worker", "attempt": 1, "result": 2}
+            POST /work/#-failed/fail {"node_id": "worker", "attempt": 1, "error": "no data"}
+            POST /work/#-running/start {"node_id": "worker", "attempt": 1}
+            POST /work/#-leased/start {"node_id": "worker", "attempt": 1}
             POST /work/#-leased/heartbeat {"node_id": "worker", "attempt": 1, "progress": {"step": 7}}
             POST /work/#-leased/output {"node_id": "worker", "attempt": 1, "offset": 0, "text": "step 7"}
             POST /work-sweeps/#-sweep {"work_type": "#-idle", "items": [{"number": 1}, {"number": 2}]}
@@ -68,6 +68,27 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             POST /locks/#-lock/acquire {"owner": "worker", "ttl_seconds": 86400}
             """;
 
+    /** These ask for default holds. */
+    private static final String HELD_SUBMISSIONS = """
+            POST /work {"work_id": "#-unread", "work_type": "#-kept"}
+            POST /work {"work_id": "#-read", "work_type": "#-kept"}
+            POST /work {"work_id": "#-input", "work_type": "#-kept"}
+            POST /work {"work_id": "#-sum", "work_type": "#-idle", "depends_on": ["#-input"]}
+            POST /work-sweeps/#-swept {"work_type": "#-kept", "items": [{"number": 1}, {"number": 2}, {"number": 3}]}
+            POST /work-sweeps/#-mapped {"work_type": "#-kept", "hold_seconds": 86400, "items": [{"number": 1}]}
+            """;
+
+    /** They leave results that are unread, read and needed as inputs. FINISH starts and completes items. */
+    private static final String HELD_ENDS = """
+            POST /work/claim {"node_id": "worker", "work_types": ["#-kept"], "max": 10}
+            FINISH #-unread #-read #-input #-swept-1 #-swept-2 #-mapped-1
+            POST /work/#-swept-3/fail {"node_id": "worker", "attempt": 1, "error": "no data", "retry": false}
+            POST /work-bulk/acknowledge {"work_ids": ["#-read", "#-input", "#-swept-2"]}
+            """;
+
+    /** A single item is held by default only if its result is this large. */
+    private static final String RESULT = "x".repeat(2_000);
+
     private static final List<String> READS = List.of(
             "/kv",
             "/kv/#/plain",
@@ -76,6 +97,16 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             "/work/#-leased",
             "/work/#-leased/output",
             "/work-sweeps/#-sweep",
+            "/work/#-held",
+            "/work/#-failed",
+            "/work/#-unread",
+            "/work/#-read",
+            "/work/#-input",
+            "/work/#-sum",
+            "/work/#-swept-1",
+            "/work/#-mapped-1",
+            "/work-sweeps/#-swept",
+            "/work-sweeps/#-mapped",
             "/work/stats",
             "/members/#-drained/cordon",
             "/jobs",
@@ -138,12 +169,29 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
 
     private static void fill(StateClient client, String name) {
         long version = client.put("/kv/versioned", "{\"value\": 1}").expect(200).getLong("version");
-        String writes = WRITES.replace("VERSION", Long.toString(version)).replace("#", name);
+        send(client, WRITES.replace("VERSION", Long.toString(version)).replace("#", name));
+        send(client, HELD_SUBMISSIONS.replace("#", name), "Ringrift-Hold", "until-read");
+        send(client, HELD_ENDS.replace("#", name));
+    }
+
+    private static void send(StateClient client, String writes, String... headers) {
         for (String line : writes.lines().toList()) {
+            if (line.startsWith("FINISH ")) {
+                Stream.of(line.split(" ")).skip(1).forEach(id -> finish(client, id));
+                continue;
+            }
             String[] request = line.split(" ", 3);
-            StateClient.Answer answer = client.send(request[0], request[1], request[2].equals("{}") ? "" : request[2]);
+            String body = request[2].equals("{}") ? "" : request[2];
+            StateClient.Answer answer = client.send(request[0], request[1], body, headers);
             assertThat(answer.status()).as("%s: %s", line, answer.text()).isIn(200, 201);
         }
+    }
+
+    private static void finish(StateClient client, String id) {
+        JsonObject report = JsonObject.of("node_id", "worker", "attempt", 1);
+        client.post("/work/" + id + "/start", report.encode()).expect(200);
+        client.post("/work/" + id + "/complete", report.put("result", RESULT).encode())
+                .expect(200);
     }
 
     /** Leaves out Raft's lock file, which names the machine. */

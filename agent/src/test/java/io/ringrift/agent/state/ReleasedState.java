@@ -43,6 +43,10 @@ final class ReleasedState implements AutoCloseable {
         return named("EntryKinds").getField("NEWEST").getInt(null);
     }
 
+    byte[] raiseTokens(long epoch, long nowMillis) throws ReflectiveOperationException {
+        return (byte[]) type.getMethod("raiseTokens", long.class, long.class).invoke(null, epoch, nowMillis);
+    }
+
     /** Returns the encoded answer to each request of the entry. */
     @SuppressWarnings("unchecked")
     List<byte[]> apply(byte[] entry) throws ReflectiveOperationException {

@@ -4,7 +4,10 @@ import static io.ringrift.agent.state.Replica.json;
 
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.SweepCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,8 +70,10 @@ final class StateFixtures {
         append(ReplicatedState.resume(EPOCH - 1, "n2", now));
         append(ReplicatedState.begin(EPOCH, "n2"));
         ask(new Command.Restore(1, 0, true, plain), new Command.RestoreLarge(2, 0, true, plain));
+        record(release.raiseTokens(EPOCH, now));
         fillWork();
         fillTheRest();
+        fillResults();
         save(directory.resolve(LOG));
 
         byte[] backup = release.backup();
@@ -135,7 +140,47 @@ final class StateFixtures {
         ask(RecordedSweeps.submit("recorded", 1, 3, 20, true));
     }
 
-    /** Reads everything, uses every counter, lets leases and locks expire, and reads again. */
+    /** Leaves results that are held, held by default, read, awaited and needed as inputs, alone and in sweeps. */
+    private void fillResults() throws IOException, ReflectiveOperationException {
+        Command.Terms untilRead = new Command.Terms(0, 0, 0, List.of(), false, 72 * HOUR, "", true);
+        for (String id : List.of("unread", "read", "small", "unread-failure")) {
+            ask(work(id, untilRead));
+            StateRequest.Submission submission = new StateRequest.Submission(id, now);
+            ask(new Command.ClaimWork("w", Set.of(id), 1), new Command.StartWork(id, "w"));
+            byte[] outcome = SweepReplica.document(id.equals("small") ? 10 : 2_000);
+            Command report = id.equals("unread-failure")
+                    ? new Command.FailWork(id, "w", OptionalInt.of(1), outcome, false, OptionalLong.empty())
+                    : new Command.CompleteWork(id, "w", OptionalInt.of(1), outcome);
+            ask(report, Optional.of(new StateRequest.Submission(id, START))); // It names an earlier item.
+            ask(report, Optional.of(submission));
+        }
+        ask(work("held", new Command.Terms(0, 0, 0, List.of(), false, 24 * HOUR)), work("input", Command.Terms.NONE));
+        complete("held", "held");
+        ask(work("sum", new Command.Terms(0, 0, 0, List.of("input", "unread"), true, 72 * HOUR, "", true)));
+        complete("input", "input");
+        ask(work("awaited", untilRead), bulk(Action.AWAIT, "awaited"), bulk(Action.ACKNOWLEDGE, "read"));
+
+        Command.NewWork template = new Command.NewWork(Optional.of(""), "swept", json("{}"), 50, 3, HOUR, untilRead);
+        ask(RecordedSweeps.submit("swept", 1, 4, 20, false).withTemplate(template));
+        for (int number = 1; number <= 3; number++) {
+            complete("swept-" + number, "swept");
+        }
+        ask(bulk(Action.ACKNOWLEDGE, "swept-2"), bulk(Action.DELETE, "swept-3"));
+        complete("recorded-1", RecordedSweeps.TYPE);
+    }
+
+    private void complete(String id, String type) throws IOException, ReflectiveOperationException {
+        ask(
+                new Command.ClaimWork("w", Set.of(type), 1),
+                new Command.StartWork(id, "w"),
+                new Command.CompleteWork(id, "w", SweepReplica.document(2_000)));
+    }
+
+    private static Command bulk(Action action, String id) {
+        return new QueueCommands.Bulk(action, List.of(id), QueueCommands.Filter.of(""), Optional.empty());
+    }
+
+    /** Reads everything, uses every counter, lets leases, locks and holds expire, and reads again. */
     private void goOn() throws IOException, ReflectiveOperationException {
         keys = 1_000;
         readAll();
@@ -145,8 +190,17 @@ final class StateFixtures {
                 new Command.AcquireLock("held", "a", Optional.of("thread-2"), HOUR),
                 new Command.AddWork(List.of(new Command.NewWork(Optional.empty(), "t", json("{}"), 50, 3, HOUR))),
                 new Command.CompleteWork("running", "w", json("3")),
-                new Command.ClaimWork("w", Set.of("dependent", "returned", "later", "retried"), 4));
+                new Command.ClaimWork("w", Set.of("dependent", "returned", "later", "retried"), 4),
+                new Command.ClaimWork("w", Set.of("sum", "awaited", "swept"), 3),
+                new Command.StartWork("sum", "w"),
+                new Command.CompleteWork("sum", "w", json("4")),
+                bulk(Action.ACKNOWLEDGE, "swept-1"),
+                new SweepCommands.Get("swept", QueueCommands.Scope.ALL));
         now += 2 * HOUR;
+        readAll();
+        now += 48 * HOUR;
+        readAll();
+        now += 48 * HOUR;
         readAll();
     }
 
@@ -176,14 +230,22 @@ final class StateFixtures {
     /** Each command gets an entry and an idempotency key of its own. */
     private void ask(Command... commands) throws IOException, ReflectiveOperationException {
         for (Command command : commands) {
-            StateRequest.Once key = new StateRequest.Once.Key("fixture-" + keys++, false);
-            StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), command);
-            append(ReplicatedState.batch(EPOCH, ++now, List.of(request.encode())));
+            ask(command, Optional.empty());
         }
     }
 
+    private void ask(Command command, Optional<StateRequest.Submission> submission)
+            throws IOException, ReflectiveOperationException {
+        StateRequest.Once key = new StateRequest.Once.Key("fixture-" + keys++, false);
+        StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), command, submission);
+        append(ReplicatedState.batch(EPOCH, ++now, List.of(request.encode())));
+    }
+
     private void append(byte[] wanted) throws IOException, ReflectiveOperationException {
-        byte[] entry = release.encode(wanted);
+        record(release.encode(wanted));
+    }
+
+    private void record(byte[] entry) throws ReflectiveOperationException {
         lines.add(line(entry, release.apply(entry)));
     }
 
