@@ -19,7 +19,8 @@ class VersionSkewTest {
     @ParameterizedTest
     @CsvSource({
         "0.9.0, TooOld, the agent of 0.10.0",
-        "0.10.0, OlderAgents, spec.agent.image",
+        "0.10.0, TooOld, the agent of 0.11.0",
+        "0.11.0, OlderAgents, spec.agent.image",
         "0.99.0, NewerAgents, Upgrade the operator"
     })
     void theWayOutOfASkewIsNamed(String version, String reason, String wayOut) {
@@ -32,7 +33,7 @@ class VersionSkewTest {
     }
 
     @Test
-    void theStageGoesDownAtOnceAndUpOnlyAfterTheBridge() {
+    void theStageGoesDownAtOnceAndUpOnlyWithTheLastRelease() {
         run(4, "0.6.0", "0.6.0");
         operator.edit(spec(3, "0.6.0", ""));
         operator.until(operator::isSettled);
@@ -44,13 +45,14 @@ class VersionSkewTest {
                 .startsWith("stage 4 waits")
                 .contains("0.10.0");
 
-        roll(4, "0.10.0", "");
+        bridge("");
+        roll(4, "0.11.0", "");
         roll(4, CURRENT, "");
         assertThat(operator.condition("AgentsCurrent").getStatus()).isEqualTo("True");
     }
 
     @Test
-    void theVotersChangeOnlyAfterTheBridge() {
+    void theVotersChangeOnlyWithTheLastRelease() {
         run(4, "0.6.0", "0.6.0");
         List<String> before = operator.status().rollout().voters();
         String voters = "voterNames: [demo-1, demo-2, demo-3]";
@@ -59,12 +61,13 @@ class VersionSkewTest {
         operator.steps(60);
         assertThat(operator.status().rollout().voters()).isEqualTo(before);
 
-        roll(4, "0.10.0", voters);
+        bridge(voters);
+        roll(4, "0.11.0", voters);
         assertThat(operator.status().rollout().voters()).containsExactly("demo-1", "demo-2", "demo-3");
     }
 
     @ParameterizedTest
-    @CsvSource({"0.6.0, 0.6.0, 0.11.0", "latest, 0.6.0, 0.11.0", "0.11.0, 0.11.0, 0.9.0"})
+    @CsvSource({"0.6.0, 0.6.0, 0.12.0", "latest, 0.6.0, 0.12.0", "0.12.0, 0.12.0, 0.10.0"})
     void anImageThatSkipsAReleaseReachesNoPod(String tag, String version, String wanted) {
         run(4, tag, version);
 
@@ -96,6 +99,13 @@ class VersionSkewTest {
         operator.until(operator::isSettled);
         operator.world.releases = image -> Release.ofImage(image).or(() -> Release.parse(version));
         operator.steps(3);
+    }
+
+    /** These agents are still too old, so the cluster does not settle. */
+    private void bridge(String consensus) {
+        operator.edit(spec(4, "0.10.0", consensus));
+        operator.until(() -> operator.world.images().stream().allMatch("agent:0.10.0"::equals));
+        operator.steps(30);
     }
 
     private void roll(int stage, String tag, String consensus) {
