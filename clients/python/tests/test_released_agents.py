@@ -8,8 +8,6 @@ from pathlib import Path
 import pytest
 
 import ringrift
-from ringrift.model import read
-from ringrift.worker.claim import Claim
 
 from .agents import RELEASED_JAR, TOKEN, Cluster, until
 from .programs import working
@@ -64,28 +62,7 @@ def test_work_locks_and_keys_at_a_released_agent(tmp_path: Path, size: int) -> N
 
 
 @pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
-def test_reports_keep_their_submission_beside_a_released_agent_that_is_no_voter(tmp_path: Path) -> None:
-    with (
-        Cluster(tmp_path, 2, [Path(RELEASED_JAR)], profile="throttled", voters=1).running() as mixed,
-        ringrift.Client(mixed.agents[0].url, token=TOKEN) as new,
-        ringrift.Client(mixed.agents[1].url, token=TOKEN) as old,
-        ringrift.Client(f"{mixed.agents[1].url},{mixed.agents[0].url}", token=TOKEN) as both,
-    ):
-        old.work.submit("moved", work_id="moved")
-        [document] = new.request("POST", "/work/claim", body={"node_id": "w"})["items"]
-        item = read(ringrift.WorkItem, document)
-        assert item.submission is not None
-
-        both._portal.call(lambda inside: Claim(inside.transport.request, "w", item).complete_and_claim(7, ["moved"]))
-        assert old.work.get("moved").result == 7
-
-        old.worker("stays")(lambda work: work.config["n"])
-        with working(old):
-            assert list(old.work.map("stays", [{"n": n} for n in range(20)])) == list(range(20))
-
-
-@pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
-def test_work_gets_no_default_hold_while_a_voter_is_a_released_agent(tmp_path: Path) -> None:
+def test_work_gets_its_default_hold_while_a_voter_is_a_released_agent(tmp_path: Path) -> None:
     with (
         Cluster(tmp_path, 2, [Path(RELEASED_JAR)], profile="throttled").running() as mixed,
         ringrift.Client(mixed.agents[0].url, token=TOKEN) as client,
@@ -93,4 +70,4 @@ def test_work_gets_no_default_hold_while_a_voter_is_a_released_agent(tmp_path: P
         client.worker("large")(lambda work: "x" * 2000)
         item = client.work.submit("large")
         with working(client):
-            assert (item.held_until_read, client.work.wait(item, 60).result) == (False, "x" * 2000)
+            assert (item.held_until_read, client.work.wait(item, 60).result) == (True, "x" * 2000)

@@ -136,7 +136,7 @@ type Rollout struct {
 	Directive        string       `json:"directive"`
 	// WaitingFor has the gates that do not hold; Message says why. Empty where all do.
 	WaitingFor []string `json:"waitingFor"`
-	// Passing has the gates that were checked and hold. The operator of 0.10.0 does not tell.
+	// Passing has the gates that were checked and hold.
 	Passing []string `json:"passing,omitempty"`
 	// Settling is true while the step is so young that its gates are not expected to pass yet.
 	Settling bool `json:"settling,omitempty"`

@@ -207,34 +207,19 @@ func (e *examination) silent() {
 	e.find(0, Good, "agents", asked, "")
 }
 
-// versions passes on the operator's verdict. The operator of 0.10.0 compares no versions, so the agents' are compared here too.
+// versions passes on the operator's verdict.
 func (e *examination) versions() {
-	if c := e.resource.Condition("AgentsCurrent"); c != nil && c.Status == "False" {
-		level := Warning
-		if e.agentsAreTooOld() {
-			level = Trouble
-		}
-		e.find(0, level, "versions", strings.TrimSuffix(c.Message, "."), "")
+	c := e.resource.Condition("AgentsCurrent")
+	if c == nil || c.Status == "Unknown" {
 		return
 	}
-	if len(e.answered) == 0 {
-		return
+	level := Good
+	if e.agentsAreTooOld() {
+		level = Trouble
+	} else if c.Status == "False" {
+		level = Warning
 	}
-	versions := map[string][]string{}
-	for _, agent := range e.answered {
-		versions[agent.Status.Version] = append(versions[agent.Status.Version], agent.Member)
-	}
-	if len(versions) == 1 {
-		e.find(0, Good, "versions", "All agents run version "+e.answered[0].Status.Version, "")
-		return
-	}
-	var words []string
-	for version, members := range versions {
-		words = append(words, fmt.Sprintf("%s on %s", version, text.Names(members)))
-	}
-	slices.Sort(words)
-	sentence := "Agents run different versions: " + strings.Join(words, "; ")
-	e.find(0, Warning, "versions", sentence, "Set spec.agent.image: the operator replaces the older ones one by one.")
+	e.find(0, level, "versions", strings.TrimSuffix(c.Message, "."), "")
 }
 
 func (e *examination) agentsAreTooOld() bool {

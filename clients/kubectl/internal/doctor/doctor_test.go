@@ -58,7 +58,6 @@ func TestAHealthyClusterAtStageZero(t *testing.T) {
 	want := `demo: no blockers found for stage 0
 ├─ ✓ conditions: The resource's conditions report no problems.
 ├─ ✓ agents: 3 of 3 agents answer.
-├─ ✓ versions: All agents run version 0.1.0.
 ├─ ✓ clocks: The nodes' clocks are within a minute of each other.
 ├─ ✓ nodes: No node in use has memory, disk or PID pressure.
 ├─ ✓ memory: The agent of demo-0 uses 80 MiB of its 256 MiB limit.
@@ -108,7 +107,9 @@ func TestFindings(t *testing.T) {
 		{"an agent is silent", "agents", Trouble, "2 of 3 agents answer. it does not answer", func(f *Facts) {
 			f.Agents[1] = cluster.Agent{Member: "demo-1", Problem: "it does not answer"}
 		}},
-		{"an older agent", "versions", Warning, "0.0.9 on demo-1", func(f *Facts) { f.Agents[1].Status.Version = "0.0.9" }},
+		{"an older agent", "versions", Warning, "demo-1 run 0.11.0", func(f *Facts) {
+			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "OlderAgents", Message: "The agents of demo-1 run 0.11.0."}}
+		}},
 		{"agents that are too old", "versions", Trouble, "the agent of 0.10.0", func(f *Facts) {
 			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "TooOld", Message: "Set the agent of 0.10.0 first."}}
 		}},

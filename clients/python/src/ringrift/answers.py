@@ -42,11 +42,6 @@ def is_agents(target: str, document: Any) -> bool:
     return isinstance(document, dict) and any(name in document for name in field.split("|"))
 
 
-def awaits_upgrade(error: Exception) -> bool:
-    """Whether a report has reached an agent that is older than the one that gave the claim. Another will take it."""
-    return isinstance(error, ApiError) and error.details.get("unknown") == ["submission"]
-
-
 def has_no_code(error: ApiError) -> bool:
     return error.code == ApiError.code
 

@@ -23,7 +23,7 @@ import aiohttp
 import yarl
 
 from .abandoned_claims import ClaimAwareResponse
-from .answers import awaits_upgrade, has_no_code, is_agents, quoted
+from .answers import has_no_code, is_agents, quoted
 from .endpoints import Endpoints
 from .errors import (
     AgentUnreachable,
@@ -374,7 +374,7 @@ class Transport:
         """Whether somebody may do something about it while this process runs."""
         if isinstance(error, Unauthorized):
             return self.endpoints.token_may_change and not is_revoked(error)
-        return isinstance(error, (RaftDisabled, UpgradePending)) or awaits_upgrade(error)
+        return isinstance(error, (RaftDisabled, UpgradePending))
 
     def _refusal(self, response: Response, content: bytes, url: str, token: str | None) -> ApiError:
         """The error for an answer, which also says what to do about it here."""

@@ -12,7 +12,6 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 
-from ..answers import awaits_upgrade
 from ..errors import ApiError, Overloaded, RaftDisabled, RingRiftError
 from ..model import WorkItem, claim_fields
 from ..portal import Portal
@@ -212,7 +211,7 @@ class OutputSender:
             self.is_suspended = isinstance(error, RaftDisabled)
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
             is_refused = isinstance(error, ApiError) and error.status < 500 and error.status != 429
-            if is_refused and not (self._portal.inside.is_outage(error) or awaits_upgrade(error)):
+            if is_refused and not self._portal.inside.is_outage(error):
                 raise _Unwanted from error  # For example, the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise

@@ -6,23 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.ringrift.client.NewWork;
 import io.ringrift.e2e.docs.Markdown;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Without any option, a new cluster refuses what it could lose, and an upgraded one keeps and hides what it has. */
+/** Without any option, a new cluster refuses what it could lose, and hides what it has. */
 @Tag("long")
 @OnKubernetes
 @Order(9)
 class SafeDefaultsIT {
-    private static final List<String> JOBS = List.of("first", "second");
-
     /** Prints the status of a read without a token at each path. */
     private static final String STRANGER = """
             import http.client, ssl, sys
@@ -87,6 +81,8 @@ class SafeDefaultsIT {
                             .ok())
                     .isEqualToIgnoringWhitespace("400");
             Fleet.withClient(ring, client -> client.keys().put("kept", 42));
+            kubernetes.loadWorkerImage();
+            assertNobodyReads(kubernetes, ring);
 
             ring.kubectl("delete", "pvc", "--all", "--wait=false").ok();
             eventually("the deleted claims").until(() -> !isTrue(ring, "DataDurable"));
@@ -103,54 +99,8 @@ class SafeDefaultsIT {
         }
     }
 
-    @Test
-    @Order(3)
-    void aReleasedClusterMovesItsKeysAndJobsToVolumes(Kubernetes kubernetes, Release release) throws IOException {
-        release.replaceWith(Released.last());
-        kubernetes.loadWorkerImage();
-        String spec = "{stage: 4, template: {spec: {containers: [{" + Fleet.WORKER + "}]}}}";
-        try (RingRift ring = RingRift.of(kubernetes, "no-volumes", "old", spec)) {
-            ring.awaitReadyWith(3);
-            Fleet.withClient(ring, client -> client.keys().put("kept", 42));
-            for (String job : JOBS) {
-                NewWork work = NewWork.of("train").id(job).maxAttempts(10).heartbeat(Duration.ofSeconds(20));
-                Fleet.withClient(ring, client -> client.work().submit(work));
-                awaitStatus(ring, job, "running");
-            }
-            Map<String, String> lives = ring.lives();
-
-            release.upgradeFromReleased();
-            ring.awaitReconciliation();
-            assertNobodyReads(kubernetes, ring);
-            ring.setAgentImage(Release.image("agent"));
-            eventually("the held update")
-                    .untilAsserted(() -> assertThat(
-                                    ring.condition("RolledOut").path("message").asText())
-                            .contains("spec.storage", "spec.ephemeralState"));
-            Fleet.withClient(ring, client -> client.keys().put("meanwhile", 43));
-            assertThat(ring.lives()).isEqualTo(lives);
-
-            ring.patch("{storage: {size: 4Gi}}");
-            eventually("the volumes")
-                    .atMost(Duration.ofMinutes(5))
-                    .until(() -> isTrue(ring, "DataDurable") && isTrue(ring, "RolledOut"));
-            assertThat(ring.podsWith(Release.image("agent"))).isEqualTo(3);
-            ring.kubectl("delete", "pod", "--all").ok();
-            ring.awaitReadyWith(3);
-
-            eventually("the keys")
-                    .untilAsserted(() -> assertThat(List.of("kept", "meanwhile"))
-                            .map(key -> read(ring, "/kv/" + key).path("value").asInt())
-                            .containsExactly(42, 43));
-            JOBS.forEach(job -> Fleet.withClient(ring, client -> client.keys().put(job, true)));
-            JOBS.forEach(job -> awaitStatus(ring, job, "completed"));
-            assertThat(isTrue(ring, "DataLoss")).isFalse();
-            assertNobodyReads(kubernetes, ring);
-        }
-    }
-
     private static void assertNobodyReads(Kubernetes kubernetes, RingRift ring) {
-        String address = ring.pod("old-0").getStatus().getPodIP();
+        String address = ring.pod("lost-0").getStatus().getPodIP();
         eventually("refused reads").untilAsserted(() -> {
             kubernetes.kubectl("delete", "pod", "stranger", "-n", "default", "--ignore-not-found");
             kubernetes
@@ -174,11 +124,6 @@ class SafeDefaultsIT {
                   {name: reader, image: "%s", command: [python, -c, %s, "%s",
                    /leader, /kv/kept, /work, /work/first/output, /raft/backup]}]}}
                 """.formatted(Release.image("worker"), TextNode.valueOf(STRANGER), address);
-    }
-
-    private static void awaitStatus(RingRift ring, String job, String status) {
-        eventually(job + " " + status)
-                .until(() -> read(ring, "/work/" + job).path("status").asText(), status::equals);
     }
 
     private static JsonNode read(RingRift ring, String path) {

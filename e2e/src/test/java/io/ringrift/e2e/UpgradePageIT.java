@@ -59,14 +59,13 @@ class UpgradePageIT {
         assertThat(releasedAgent).endsWith("released-" + Released.last().name());
         List<Object> ownersFields = ownersFields(kubernetes);
 
-        Job first = startJob("first", true);
+        Job first = startJob("first");
         replaceOperator("new-operator", release, Release::upgradeFromReleased);
         replaceAgents("new-agents", Release.image("agent"), first);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
-        // A default hold would write an entry that the last release cannot read.
-        replaceAgents("old-agents", releasedAgent, startJob("second", false));
-        Job third = startJob("third", true);
+        replaceAgents("old-agents", releasedAgent, startJob("second"));
+        Job third = startJob("third");
         replaceOperator("old-operator", release, Release::rollBack);
         finish(third);
         ShellWorker.assertEachRanOnce(jobs, "jobs-0", 3, PATIENCE);
@@ -115,7 +114,7 @@ class UpgradePageIT {
                         .contains(job.pod() + " may finish work item " + job.id()));
 
         long revisions = revisionsOfTheAdopted();
-        adopted.patch("{ephemeralState: true, agent: {image: '" + image + "'}}");
+        adopted.setAgentImage(image);
         awaitRolledOut(adopted);
         assertThat(adopted.podsWith(image)).as(step).isEqualTo(PODS);
 
@@ -159,13 +158,10 @@ class UpgradePageIT {
                                 && condition.path("status").asText().equals("True"));
     }
 
-    private Job startJob(String id, boolean hold) {
+    private Job startJob(String id) {
         // The shell worker sends no heartbeats.
-        NewWork work = NewWork.of("job")
-                .id(id)
-                .heartbeat(Duration.ofMinutes(30))
-                .maxAttempts(1)
-                .hold(hold);
+        NewWork work =
+                NewWork.of("job").id(id).heartbeat(Duration.ofMinutes(30)).maxAttempts(1);
         ask(jobs, worker -> worker.client().work().submit(work));
         List<String> running = await("the start of " + id)
                 .atMost(PATIENCE)
@@ -248,6 +244,6 @@ class UpgradePageIT {
                 """.formatted(Release.image("helper"));
         kubernetes.kubectlWith(workload, "apply", "-n", NAMESPACE, "-f", "-").ok();
         awaitRolledOut(jobs);
-        adopted = jobs.beside("adopted", "{" + COMMON_SPEC + ", workloadRef: {name: app}}");
+        adopted = jobs.beside("adopted", "{" + COMMON_SPEC + ", ephemeralState: true, workloadRef: {name: app}}");
     }
 }

@@ -1,7 +1,6 @@
 package io.ringrift.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -109,31 +108,6 @@ class ChartIT {
                         .lines())
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith(" unchanged"));
-    }
-
-    @Tag("long")
-    @Test
-    void theChangelogsStepUpgradesAReleaseWithARemovedValue() throws Exception {
-        assumeTrue(new ProcessBuilder("../hack/probe", "history").start().waitFor() == 0, "needs the git history");
-        Process sources = new ProcessBuilder("../hack/released", "sources").start();
-        String released = new String(sources.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        String namespace = "--namespace=" + api.newNamespace();
-        String chosen = "--set=newClusters.protectReads=true,logging.level=DEBUG";
-        Said installed = api.run("helm", "install", "ringrift", released + "/helm/ringrift", namespace, chosen);
-        assertThat(installed.status()).as(installed.output()).isZero();
-        assertThat(api.run("helm", "upgrade", "ringrift", CHART, namespace, "--reuse-values")
-                        .output())
-                .contains("newClusters", "not allowed");
-
-        String values = api.run("helm", "get", "values", "ringrift", namespace, "-o", "yaml")
-                .output();
-        Path edited = Files.writeString(
-                directory.resolve("values.yaml"), values.replace("newClusters:\n  protectReads: true\n", ""));
-        helm("upgrade", namespace, "--reset-values", "-f", edited.toString());
-
-        assertThat(helm("upgrade", namespace, "--reuse-values")).contains("REVISION: 3");
-        assertThat(api.run("helm", "get", "values", "ringrift", namespace).output())
-                .contains("level: DEBUG");
     }
 
     /** Unlike kubectl, Argo CD compares without asking the API server: a 0 or a false that is not stored is a difference for ever. */

@@ -11,7 +11,6 @@ import io.ringrift.agent.state.forward.StateBatch;
 import io.ringrift.agent.state.forward.StateBatch.Item;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -30,8 +29,7 @@ import java.util.function.Consumer;
  * messages as may be are under way. On one event loop only.
  */
 final class Lane {
-    /** Without the query, a leader of 0.10.0 leaves the newer parts out of its answers. */
-    static final String PATH = "/cluster/state?reads=" + EntryKinds.NEWEST;
+    static final String PATH = "/cluster/state";
 
     private static final String CONTENT_TYPE = "application/octet-stream";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param room what room there is on that disk
  * @param log the sender's disk holds that group's log, whether a peer runs on it or not, and whether Raft is on there or not
  * @param led the sender's peer is in that group and knows its leader
- * @param tooOld the sender runs a release whose status cannot be read, so the other values say nothing
+ * @param tooOld the sender runs a release before the last one, so the other values say nothing
  */
 @RecordBuilder
 public record VoterStatus(

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * Decides the limit of the replicated state: what the voter with the least memory has room for. The leader writes it
- * into the log only if it matters, because early versions cannot open a state that has a limit of its own.
+ * into the log only once it matters, because it has to ask every voter.
  */
 public final class StateLimit {
     private StateLimit() {}
@@ -25,10 +25,6 @@ public final class StateLimit {
      */
     public static OptionalLong next(ReplicatedState state, Collection<Long> rooms) {
         long least = rooms.stream().mapToLong(Long::longValue).min().orElse(Budget.MAX_BYTES);
-        boolean small = least >= Budget.MAX_BYTES
-                && state.pinnedBytes() < Budget.MAX_BYTES / 8
-                && state.restoring().isEmpty();
-        long wanted = small ? Budget.MAX_BYTES : least;
-        return wanted == state.limitBytes() ? OptionalLong.empty() : OptionalLong.of(wanted);
+        return least == state.limitBytes() ? OptionalLong.empty() : OptionalLong.of(least);
     }
 }

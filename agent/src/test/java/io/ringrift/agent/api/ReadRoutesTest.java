@@ -42,7 +42,6 @@ class ReadRoutesTest {
                 {"node_id": "demo-0", "cluster": "default/demo", "version": "0.1.0", "incarnation": 7, "uptime_seconds": 100.0,
                  "leader": {"id": "demo-1", "epoch": 31, "source": "bully"},
                  "draining": false,
-                 "reads": ["conditional deletes", "deletes of work and jobs", "restoring backups above 16 MiB", "leases of work", "cordons and interruptions", "sweeps and history", "suspensions", "records of sweeps"],
                  "config": {"generation": 12, "refused": null},
                  "view_hash": "abc123",
                  "fallback": {"membership": {"active": false, "since": null, "reason": null, "activations": 0},

@@ -108,8 +108,7 @@ final class HistoryRun {
             SplittableRandom queueRandom = new SplittableRandom(~seed);
             for (int i = 0; i < QueueWorkload.CLIENTS; i++) {
                 StateClient client = new StateClient(cluster.agents(), queueRandom.split());
-                threads.add(
-                        start(new QueueWorkload(i, client, queueRandom.split(), this::chapter, counts, rounds > 0)));
+                threads.add(start(new QueueWorkload(i, client, queueRandom.split(), this::chapter, counts)));
             }
             StateClient queueReader = new StateClient(cluster.agents(), queueRandom.split());
             threads.add(start(rounds > 0 ? replacements(cluster) : nemesis(cluster, networks, random.split())));

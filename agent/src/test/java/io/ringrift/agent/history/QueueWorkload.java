@@ -23,25 +23,19 @@ final class QueueWorkload implements Runnable {
     private final SplittableRandom random;
     private final Supplier<Optional<Chapter>> chapters;
     private final Counts counts;
-    private final boolean goesBack;
 
-    /**
-     * @param chapters enters the present chapter; empty when the history is over
-     * @param goesBack whether the agents return to the last release, which a sweep with a hold would rule out
-     */
+    /** @param chapters enters the present chapter; empty when the history is over */
     QueueWorkload(
             int index,
             StateClient agents,
             SplittableRandom random,
             Supplier<Optional<Chapter>> chapters,
-            Counts counts,
-            boolean goesBack) {
+            Counts counts) {
         this.index = index;
         this.agents = agents;
         this.random = random;
         this.chapters = chapters;
         this.counts = counts;
-        this.goesBack = goesBack;
     }
 
     @Override
@@ -75,7 +69,7 @@ final class QueueWorkload implements Runnable {
 
     private void submitToSweep(QueueClient client, Batch batch) {
         if (random.nextInt(4) > 0) {
-            client.submitToSweep(goesBack ? new Batch(batch.numbers(), false, batch.mayFail()) : batch);
+            client.submitToSweep(batch);
             return;
         }
         // A late repeat would rightly add a forgotten item again or renew a hold, so these have neither.

@@ -8,6 +8,7 @@ import io.ringrift.agent.coordinator.Message;
 import io.ringrift.agent.coordinator.Message.Body;
 import io.ringrift.agent.election.Leadership.Source;
 import io.ringrift.agent.election.bully.BullyMessage;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -76,6 +77,19 @@ class MessageCodecTest {
 
         assertThat(sender.raft().tooOld()).isTrue();
         assertThat(sender.election()).isEqualTo(message.from().election());
+    }
+
+    @Test
+    void aSenderIsTooOldIfItReadsLessThanTheLastRelease() {
+        assertThat(isTooOld(EntryKinds.READ_BY_ALL - 1)).isTrue();
+        assertThat(isTooOld(EntryKinds.READ_BY_ALL)).isFalse();
+        assertThat(isTooOld(EntryKinds.HIGHEST_READ + 1)).isFalse();
+    }
+
+    private static boolean isTooOld(int reads) {
+        JsonObject json = MessageCodec.encode(Messages.with(new Body.Noted()));
+        put(json, "from.raft.reads", reads);
+        return MessageCodec.decode(json).orElseThrow().from().raft().tooOld();
     }
 
     @Test

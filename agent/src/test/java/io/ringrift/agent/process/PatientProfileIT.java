@@ -85,8 +85,7 @@ class PatientProfileIT {
 
     private AgentCluster patientCluster() {
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
-        environment.put("RINGRIFT_RAFT_PROFILE", "throttled");
-        environment.put("RINGRIFT_RAFT_PATIENT", "true");
+        environment.put("RINGRIFT_RAFT_PROFILE", "patient");
         return new AgentCluster(root, 3, environment);
     }
 

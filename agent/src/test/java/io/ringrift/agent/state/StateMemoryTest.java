@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.agent.state.backup.StateMemory;
-import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -50,18 +49,6 @@ class StateMemoryTest {
         assertThat(next(400, 78, 400)).hasValue(78 * MIB);
         assertThat(next(400, 78, 400)).isEmpty();
         assertThat(next(400, 12, 400)).as("one was replaced by a smaller one").hasValue(12 * MIB);
-    }
-
-    @Test
-    void aStateThatBecameSmallCanBeOpenedByEarlierVersionsAgain() {
-        put(10);
-        next(78);
-        assertThat(replica.snapshot()[0]).isEqualTo((byte) 2);
-        for (int i = 0; i < 9; i++) {
-            replica.ask(new Command.DeleteKey("k" + i, OptionalLong.empty()));
-        }
-        assertThat(next(78)).hasValue(Budget.MAX_BYTES);
-        assertThat(replica.snapshot()[0]).isEqualTo((byte) 1);
     }
 
     @Test

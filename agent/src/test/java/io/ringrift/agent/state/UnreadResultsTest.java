@@ -3,22 +3,17 @@ package io.ringrift.agent.state;
 import static io.ringrift.agent.state.SweepReplica.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.compat.SafeResults;
-import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueCommands.Action;
-import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -196,23 +191,5 @@ class UnreadResultsTest {
         assertThat(queue.has("a0")).isTrue();
         replica.pass(2 * 3_600);
         assertThat(queue.has("a0")).isFalse();
-    }
-
-    @Test
-    void onlyASubmissionThatCouldLoseAResultSwitchesTheRulesAndOnlyIfEveryVoterReadsThem() {
-        Command sweep = RecordedSweeps.submit("s", 1, 2, 0, true);
-
-        assertThat(entryKind(sweep, EntryKinds.SAFE_RESULTS)).isEqualTo(EntryKinds.SAFE_RESULTS);
-        assertThat(entryKind(sweep, EntryKinds.READ_BY_ALL)).isEqualTo(EntryKinds.USUAL);
-        assertThat(entryKind(RecordedSweeps.submit("s", 1, 2, 0, false), EntryKinds.SAFE_RESULTS))
-                .isEqualTo(EntryKinds.USUAL);
-    }
-
-    private static int entryKind(Command command, int readByVoter) {
-        int newest = EntryKinds.SAFE_RESULTS;
-        return SafeResults.entryKind(
-                List.of(StateRequest.of(command).encode()),
-                new WritableKinds(
-                        EntryKinds.USUAL, List.of(OptionalInt.of(newest), OptionalInt.of(readByVoter)), newest));
     }
 }

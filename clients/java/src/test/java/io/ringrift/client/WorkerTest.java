@@ -112,21 +112,6 @@ class WorkerTest {
     }
 
     @Test
-    void aReportThatAnOlderAgentRefusesIsRepeatedWithItsSubmission() throws IOException {
-        Semaphore refusals = new Semaphore(2);
-        Answer unknown = new Answer(400, """
-                {"error": "Field submission is not known.", "code": "INVALID_REQUEST", "details": {"unknown": ["submission"]}}""");
-        try (StubAgent agent = agent(asked -> isStep(asked, "complete") && refusals.tryAcquire() ? unknown : DONE);
-                Worker worker = worker(agent).on("t", work -> 1).start()) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(agent.asked())
-                            .filteredOn(asked -> isStep(asked, "complete"))
-                            .extracting(asked -> asked.body().path("submission").asInt())
-                            .containsExactly(77, 77, 77));
-        }
-    }
-
-    @Test
     void aResultThatAProxyFindsTooLargeFailsTheAttempt() throws IOException {
         try (StubAgent agent = agent(asked -> isStep(asked, "complete") ? new Answer(413, "<html>") : DONE);
                 Worker worker = worker(agent).on("t", work -> 1).start()) {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code helm upgrade} from the last release's chart with all of its values, and {@code helm rollback}: neither may meet what an API server refuses to change. */
 class ReleasedChartTest {
@@ -26,17 +25,13 @@ class ReleasedChartTest {
             "CustomResourceDefinition", List.of("/spec/group", "/spec/names", "/spec/scope"));
 
     @Test
-    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(@TempDir Path directory) throws IOException {
+    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes() throws IOException {
         Path released = Released.last().make("sources").resolve("helm/ringrift");
-        // The changelog has users delete this value.
-        String values =
-                Files.readString(released.resolve("values.yaml")).replaceAll("(?m)^newClusters:\\n( .*\\n)*", "");
-        Path kept = Files.writeString(directory.resolve("kept.yaml"), values);
         for (String more : List.of("", "replicas: 2\n", "watch: {namespaces: [team]}\n")) {
             Path file = Files.writeString(Files.createTempFile("values", ".yaml"), more);
             try {
                 Map<String, JsonNode> before = objects(render(released, released.resolve("values.yaml"), file));
-                Map<String, JsonNode> after = objects(render(Renderer.CHART, kept, file));
+                Map<String, JsonNode> after = objects(render(Renderer.CHART, released.resolve("values.yaml"), file));
                 assertThat(after.keySet()).as("with %s", more).containsAll(before.keySet());
                 before.forEach((name, object) -> IMMUTABLE
                         .getOrDefault(object.path("kind").asText(), List.of())

@@ -138,7 +138,7 @@ final class DataLossCondition {
         if (ReplicatedStateStatus.isHeld(state)) {
             return "a restored or new state is in use. Repeat the missing changes from your own records.";
         }
-        return "agents of 0.11.0 or later answer requests on keys, work and locks with 503. "
+        return "the agents answer requests on keys, work and locks with 503. "
                 + (spec != null && spec.restore() == RestorePolicy.IF_EMPTY
                         ? "spec.backup.restore brings back the newest backup; see the condition BackedUp."
                         : "Restore a backup, or acknowledge the loss to continue with an empty state.");

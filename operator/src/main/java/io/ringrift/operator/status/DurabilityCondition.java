@@ -8,7 +8,6 @@ import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.rollout.UnreachableMembers;
-import io.ringrift.operator.validation.StatePlacementValidator;
 import io.ringrift.operator.validation.StateVolumeValidator;
 import io.ringrift.operator.workload.StateVolume;
 import java.util.List;
@@ -45,15 +44,13 @@ public final class DurabilityCondition {
                     TYPE,
                     false,
                     "NoStorage",
-                    "The replicated state is in emptyDirs, and is lost with the voters' pods. "
-                            + StatePlacementValidator.waysOut(spec) + ".");
+                    "The replicated state is in emptyDirs, and is lost with the voters' pods. " + waysOut(spec));
         } else if (!spec.persistsState()) {
             conditions.put(
                     TYPE,
                     false,
                     "NoVolumes",
-                    "The cluster has no volumes, so agents of 0.11.0 or later store no keys, work or locks. "
-                            + StatePlacementValidator.waysOut(spec) + ".");
+                    "The cluster has no volumes, so its agents store no keys, work or locks. " + waysOut(spec));
         } else if (missing.isPresent()) {
             conditions.put(TYPE, false, "NoSuchVolume", missing.get() + ".");
         } else if (unwritable.isPresent()) {
@@ -130,5 +127,10 @@ public final class DurabilityCondition {
                         ? " The only voter would lose the state: raise " + replicas
                                 + " and the voters to 3 until this condition is True."
                         : "");
+    }
+
+    private static String waysOut(RingRiftClusterSpec spec) {
+        return "Set " + spec.volumeField() + " to keep the state on volumes, or set spec.ephemeralState to true to"
+                + " accept its loss with the pods.";
     }
 }

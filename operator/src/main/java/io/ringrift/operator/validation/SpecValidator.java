@@ -76,7 +76,6 @@ public final class SpecValidator {
         require(
                 spec.takeOverDisksOf() == null || spec.persistsState(),
                 "spec.takeOverDisksOf is set and spec.storage is not: remove it, since there are no volumes");
-        StatePlacementValidator.problem(spec, cluster.knownStatus()).ifPresent(problems::add);
         workloadRef(spec.workloadRef());
         membership(spec.membership());
         consensus(cluster, spec);

@@ -84,9 +84,7 @@ public final class DesiredNetworkPolicy {
         rules.add(http(model, isolation));
         rules.add(members(model, peers));
         return Optional.of(new NetworkPolicyBuilder()
-                .withMetadata(metadata.edit()
-                        .addToAnnotations(isolation.annotations())
-                        .build())
+                .withMetadata(metadata)
                 .withNewSpec()
                 .withNewPodSelector()
                 .withMatchLabels(pods)

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
-import io.ringrift.operator.validation.AcceptedSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,40 +34,19 @@ class StateWithoutVolumesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            4 | replicas: 3               | spec.storage
-            0 | replicas: 3               | spec.storage
-            4 | workloadRef: {name: demo} | spec.workloadRef.stateVolume
+            replicas: 3               | spec.storage
+            workloadRef: {name: demo} | spec.workloadRef.stateVolume
             """)
-    void newAgentsWaitUntilTheOwnerOfAStateChooses(int stage, String workload, String volumeField) {
+    void theOwnerOfAStateWithoutVolumesIsToldTheWaysOut(String workload, String volumeField) {
         run(workload, true);
-        List<String> images = operator.world.images();
 
-        operator.edit(spec(stage, workload + ", " + NEW_AGENT));
-        operator.steps(30);
-
-        assertThat(operator.world.images()).isEqualTo(images);
-        assertThat(operator.status().stage()).isEqualTo(stage);
-        assertThat(AcceptedSpec.of(operator.cluster).problems())
-                .singleElement()
-                .asString()
-                .contains(volumeField, "spec.ephemeralState");
         assertThat(operator.condition("DataDurable").getReason()).isEqualTo("NoStorage");
+        assertThat(operator.condition("DataDurable").getMessage()).contains(volumeField, "spec.ephemeralState");
 
         operator.edit(spec(4, workload + ", ephemeralState: true, " + NEW_AGENT));
         awaitNewAgents();
         assertThat(operator.condition("DataDurable").getReason()).isEqualTo("Ephemeral");
         assertThat(operator.world.logs).hasSize(3);
-    }
-
-    @Test
-    void anImageThatAlreadyRunsIsNotRefused() {
-        run("ephemeralState: true", true);
-        operator.edit(spec(4, "ephemeralState: true, " + NEW_AGENT));
-        awaitNewAgents();
-
-        operator.edit(spec(4, NEW_AGENT));
-
-        assertThat(AcceptedSpec.of(operator.cluster).problems()).isEmpty();
     }
 
     @Test

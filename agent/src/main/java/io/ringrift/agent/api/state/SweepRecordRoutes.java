@@ -92,12 +92,11 @@ final class SweepRecordRoutes {
         JsonObject body = StateCommands.body(request);
         byte[] items = StateCommands.raw(body, "items", new byte[0]);
         return OffLoopExecutor.given(items.length, () -> items(request, items))
-                .compose(parsed -> DefaultHolds.submit(
-                        routes,
+                .compose(parsed -> routes.ask(
                         request,
-                        holds -> new SweepCommands.Submit(
+                        new SweepCommands.Submit(
                                 name(request),
-                                StateCommands.newWork(body, holds),
+                                StateCommands.newWork(body, DefaultHolds.areWanted(request)),
                                 parsed,
                                 body.getLong("size") == null
                                         ? OptionalLong.empty()

@@ -60,7 +60,7 @@ final class WorkRoutes {
                         "/work",
                         workItem().orMany(),
                         Map.of("if_exists", oneOf("fail", "skip", "skip_kept")),
-                        request -> DefaultHolds.submit(routes, request, holds -> WorkCommands.submit(request, holds))),
+                        request -> routes.ask(request, WorkCommands.submit(request, DefaultHolds.areWanted(request)))),
                 RouteBuilder.change(
                         "/work/claim",
                         Shape.of(

@@ -33,17 +33,6 @@ import java.util.function.Function;
 
 /** The view as JSON: every document of the read routes, from one immutable value. */
 public record Documents(WallClock times, String version) {
-    /** The operator and the plugin of 0.10.0 take an agent without this list for an old one. */
-    private static final List<String> FEATURES = List.of(
-            "conditional deletes",
-            "deletes of work and jobs",
-            "restoring backups above 16 MiB",
-            "leases of work",
-            "cordons and interruptions",
-            "sweeps and history",
-            "suspensions",
-            "records of sweeps");
-
     /**
      * @param time this machine's clock at this moment
      * @param state how full the replicated state is; empty where no Raft peer runs
@@ -65,7 +54,6 @@ public record Documents(WallClock times, String version) {
                 .put("time", time.truncatedTo(ChronoUnit.MILLIS).toString())
                 .put("leader", leadership(view.leadership(), "id"))
                 .put("draining", view.draining())
-                .put("reads", new JsonArray(FEATURES))
                 .put("config", config(view.configStatus()))
                 .put("view_hash", view.viewHash())
                 .put(

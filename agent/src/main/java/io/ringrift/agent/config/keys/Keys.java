@@ -127,12 +127,6 @@ public final class Keys {
             "default",
             "Election timeouts: default 75-150 ms (adaptive, up to 1 s), steady 150-300 ms, throttled 500-1000 ms;"
                     + " patient tolerates a leader that is silent for 2.2 s.");
-    /** The operator of 0.10.0 selects the profile with this key. */
-    public static final Key<Boolean> RAFT_PATIENT = Key.live(
-            "RINGRIFT_RAFT_PATIENT",
-            Values.BOOLEAN,
-            "false",
-            "Selects the profile patient, whatever RINGRIFT_RAFT_PROFILE says.");
 
     public static final Key<Long> RAFT_RECOVERY_GENERATION = Key.live(
             "RINGRIFT_RAFT_RECOVERY_GENERATION",
@@ -292,7 +286,6 @@ public final class Keys {
             RAFT_PORT,
             RAFT_VOTERS,
             RAFT_PROFILE,
-            RAFT_PATIENT,
             RAFT_RECOVERY_GENERATION,
             FENCE_FLOOR,
             RAFT_STATE_GROUP,

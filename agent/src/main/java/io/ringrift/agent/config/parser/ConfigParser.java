@@ -7,7 +7,6 @@ import io.ringrift.agent.config.AgentConfig.KnownState;
 import io.ringrift.agent.config.AgentConfig.Logging;
 import io.ringrift.agent.config.AgentConfig.Peer;
 import io.ringrift.agent.config.AgentConfig.Raft;
-import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.config.AgentConfig.Security;
 import io.ringrift.agent.config.AgentConfig.Swim;
 import io.ringrift.agent.config.ConsensusMode;
@@ -42,11 +41,6 @@ final class ConfigParser {
         return new ConfigParser(settings, fixed, files, findings).config();
     }
 
-    private RaftProfile raftProfile() {
-        RaftProfile named = settings.value(Keys.RAFT_PROFILE);
-        return settings.value(Keys.RAFT_PATIENT) ? RaftProfile.PATIENT : named;
-    }
-
     private AgentConfig config() {
         MembershipMode membership = settings.value(Keys.MEMBERSHIP_MODE);
         ConsensusMode consensus = settings.value(Keys.CONSENSUS_MODE);
@@ -58,7 +52,7 @@ final class ConfigParser {
         Raft raft = new Raft(
                 raftEnabled,
                 nodes.voters(peers, raftEnabled),
-                raftProfile(),
+                settings.value(Keys.RAFT_PROFILE),
                 settings.value(Keys.RAFT_RECOVERY_GENERATION),
                 new KnownState(
                         settings.get(Keys.RAFT_STATE_GROUP),

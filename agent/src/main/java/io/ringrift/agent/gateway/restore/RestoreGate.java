@@ -5,7 +5,6 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.QueueCommands;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -63,8 +62,6 @@ public final class RestoreGate {
     private static boolean passes(Command command) {
         return switch (command) {
             case Command.RestorePiece _, Command.LimitState _ -> true;
-            // An agent of 0.10.0 sends this before the pieces.
-            case QueueCommands.Upgrade _ -> true;
             // The operator must be able to replace pods meanwhile. A cordon leaves the state unused.
             case Command.GetNode _, Command.ListNodes _, Command.CordonNode _, Command.UncordonNode _ -> true;
             default -> false;

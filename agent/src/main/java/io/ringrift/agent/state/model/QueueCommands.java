@@ -131,7 +131,7 @@ public final class QueueCommands {
     /** Does nothing but put an entry of this kind into the log, which switches to its rules. */
     public record Upgrade() implements QueueChange {}
 
-    /** Returns to the rules and the snapshot format of {@link EntryKinds#CORDONS}. Only stored logs and 0.10.0 have it. */
+    /** Returns to the rules and the snapshot format of {@link EntryKinds#CORDONS}. Only stored logs have it. */
     public record Downgrade() implements QueueChange {}
 
     /** @param after the {@code next} of the previous page */

@@ -2,19 +2,9 @@ package io.ringrift.agent.api.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.Replica;
-import io.ringrift.agent.state.compat.SubmissionChecks;
-import io.ringrift.agent.state.compat.WritableKinds;
-import io.ringrift.agent.state.model.Answer;
-import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import java.util.OptionalInt;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,22 +62,6 @@ class SubmissionTest {
         assertThat(claim()).isEmpty();
         agent.send("POST", "/work/{id}/fail", REPORT.formatted(old, ""));
         assertThat(claim()).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"11, false", "12, true", ", false"})
-    void workersGetTheSubmissionOnlyIfEveryVoterReadsIt(Integer otherVoter, boolean isGiven) throws IOException {
-        Replica replica = new Replica();
-        replica.add("x", 50);
-        byte[] answer = replica.ask(new Command.ClaimWork("w", Set.of(), 1)).encode();
-        List<OptionalInt> voters = List.of(
-                OptionalInt.of(EntryKinds.HIGHEST_READ),
-                otherVoter == null ? OptionalInt.empty() : OptionalInt.of(otherVoter));
-
-        byte[] offered = SubmissionChecks.offer(answer, new WritableKinds(EntryKinds.USUAL, voters, Integer.MAX_VALUE));
-
-        assertThat(((Answer.Claimed) Answer.decode(offered)).checksSubmissions())
-                .isEqualTo(isGiven);
     }
 
     private JsonObject submitAndClaim() {
