@@ -5058,8 +5058,8 @@ spec:
                         type: "integer"
                     type: "object"
                   recoveryGeneration:
-                    description: "The recovery generation that these fields refer\
-                      \ to."
+                    description: "The recovery generation in force. With ephemeralState,\
+                      \ the operator may raise it above the spec's."
                     type: "integer"
                 type: "object"
               rollout:

@@ -192,6 +192,19 @@ class StartIT {
     }
 
     @Test
+    void anEphemeralStateResumesWithTheRecoveryGenerationThatItHasReached() {
+        String spec = "{stage: 4, replicas: 3, ephemeralState: true, rollout: {verify: 0s}%s}";
+        try (var cluster = running("reached", spec.formatted(", consensus: {recoveryGeneration: 1}"))) {
+            orphan(cluster);
+            cluster.create(spec.formatted(""));
+
+            assertResumed(cluster, 4);
+            assertThat(cluster.nodes.agent(0).key("RINGRIFT_RAFT_RECOVERY_GENERATION"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
     void aRestoredConfigMapShowsStageVotersAndStateAndKeepsNoKeyOfTheRestore() {
         Map<String, String> backup = Map.of(
                 "RINGRIFT_CONFIG_GENERATION", "20",

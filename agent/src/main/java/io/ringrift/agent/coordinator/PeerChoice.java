@@ -207,7 +207,8 @@ final class PeerChoice {
             return;
         }
         boolean hasLog = disk.incarnation() == 0 ? plan.isPresent() : !report.logEmpty();
-        lostGroupDetector.look(hasLog, voters, others(directory.nodeIds()), heard, now);
+        List<String> awaited = LostGroupDetector.awaitsAllMembers(config) ? others(directory.nodeIds()) : voters;
+        lostGroupDetector.look(hasLog, voters, awaited, heard, now);
         if (report.logEmpty() && (lostGroupDetector.isRefuted() || LostGroupDetector.isOutdated(disk, heard))) {
             giveUp(disk.self());
             return;
@@ -224,6 +225,7 @@ final class PeerChoice {
             // A group that has begun is not reconsidered: what others say changes while they start.
             run(plan.map(running -> running.with(config.profile())));
             loss = findLoss(config, report, disk, heard, now);
+            waiting = lostGroupDetector.waiting();
             return;
         }
         recovery.look(incarnation > 1 && disk.incarnation() < incarnation, now);

@@ -1,6 +1,7 @@
 package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -68,6 +69,32 @@ class NoVolumeIT {
             cluster.awaitRaft(cluster.agents());
             assertThat(cluster.awaitLeader().getLong("epoch")).isGreaterThan(epoch + 1_000);
             assertThat(cluster.agents()).noneMatch(agent -> agent.output().contains("Data loss"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aNewGroupNamesAMissingVoterAndWaitsForNoOtherMember(@TempDir Path root) {
+        var environment = new HashMap<>(AgentCluster.THREE_VOTERS);
+        environment.put(STORAGE, "refused");
+        try (AgentCluster cluster = new AgentCluster(root, 5, environment).start()) {
+            cluster.awaitRaft(cluster.agents());
+            List<AgentProcess> voters = cluster.agents().subList(0, 3);
+
+            cluster.agents().get(4).kill();
+            voters.forEach(AgentProcess::kill);
+            voters.forEach(AgentProcess::loseDisk);
+            voters.subList(0, 2).forEach(AgentProcess::start);
+            await().atMost(AgentCluster.PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(new StateClient(voters.getFirst())
+                                    .get("/raft/status")
+                                    .json()
+                                    .getString("message"))
+                            .endsWith("may have one; missing: n-2."));
+
+            voters.getLast().start();
+            cluster.awaitRaft(cluster.agents().subList(0, 4));
         }
     }
 

@@ -29,7 +29,8 @@ public record ReplicatedStateStatus(
         @JsonPropertyDescription("When the group was first seen to hold data.")
         String heldSince,
 
-        @JsonPropertyDescription("The recovery generation that these fields refer to.")
+        @JsonPropertyDescription(
+                "The recovery generation in force. With ephemeralState, the operator may raise it above the spec's.")
         Integer recoveryGeneration,
 
         @JsonPropertyDescription("The last loss of replicated state, until it is acknowledged.")
@@ -50,6 +51,12 @@ public record ReplicatedStateStatus(
     /** The record of a cluster whose state is gone, and whose loss needs no more attention. */
     public static ReplicatedStateStatus empty(int recoveryGeneration) {
         return new ReplicatedStateStatus(null, null, null, recoveryGeneration, null);
+    }
+
+    /** The recovery generation in force: the spec's, or a higher one that the operator has recorded. The status may be null. */
+    public static int generationInForce(ConsensusSpec spec, ReplicatedStateStatus status) {
+        int recorded = status == null || status.recoveryGeneration == null ? 0 : status.recoveryGeneration;
+        return Math.max(spec.recoveryGeneration(), recorded);
     }
 
     /** Whether no state is held and no loss is shown. The status may be null. */

@@ -79,6 +79,12 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
         return copy;
     }
 
+    /** See {@link ReplicatedStateStatus#generationInForce}. */
+    public int recoveryGeneration() {
+        return ReplicatedStateStatus.generationInForce(
+                getSpec().consensus(), knownStatus().replicatedState());
+    }
+
     /** The loss of replicated state that a user has acknowledged; empty: none. */
     public Optional<String> acknowledgedLoss() {
         return Optional.ofNullable(getMetadata().getAnnotations())

@@ -140,6 +140,11 @@ public record ClusterModel(
         return spec.acceptsLoss();
     }
 
+    /** See {@link ReplicatedStateStatus#generationInForce}. */
+    public int recoveryGeneration() {
+        return ReplicatedStateStatus.generationInForce(spec.consensus(), state);
+    }
+
     /** Whether a loss of the state stops its use, and is shown until somebody acknowledges it. */
     public boolean guardsState() {
         return !local && !ephemeralState();

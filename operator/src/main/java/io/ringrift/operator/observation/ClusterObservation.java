@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -274,8 +275,8 @@ public record ClusterObservation(
     }
 
     /** From what Raft's group was founded when the recovery generation was raised, for a sentence; empty where it began without state. */
-    public Optional<String> recovered() {
-        return raft().flatMap(peer -> peer.recovered().stream()).min(Comparator.naturalOrder());
+    public Optional<String> recovered(Predicate<AgentReport.RaftPeer> counts) {
+        return raft().filter(counts).flatMap(peer -> peer.recovered().stream()).min(Comparator.naturalOrder());
     }
 
     private Stream<AgentReport.RaftPeer> raft() {

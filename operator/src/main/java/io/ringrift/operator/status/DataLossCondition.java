@@ -10,6 +10,8 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.status.memory.AcceptedLoss;
+import io.ringrift.operator.status.memory.StateMemory;
 import io.ringrift.operator.suspension.StateCopies;
 import java.time.Instant;
 import java.util.List;
@@ -44,13 +46,14 @@ final class DataLossCondition {
 
     private static void noMajorityGone(Conditions conditions, RingRiftCluster cluster, ClusterObservation seen) {
         Optional<LostState> lost = lostState(cluster.knownStatus().replicatedState());
-        if (lost.isEmpty() && seen.recovered().isPresent()) {
+        Optional<String> recovered = seen.recovered(peer -> StateMemory.isCurrent(peer, cluster.recoveryGeneration()));
+        if (lost.isEmpty() && recovered.isPresent()) {
             conditions.put(
                     TYPE,
                     false,
                     STATE_RECOVERED,
                     "A majority of the Raft disks was lost, and the replicated state was recovered from "
-                            + seen.recovered().get() + ": later writes are lost.");
+                            + recovered.get() + ": later writes are lost.");
         } else {
             put(conditions, cluster, cluster.knownStatus().replicatedState());
         }
@@ -89,13 +92,15 @@ final class DataLossCondition {
         if (losses.isEmpty()) {
             return StateCopies.majorityGone(cluster, seen).or(() -> foundByFailedStep(cluster.knownStatus(), seen));
         }
-        int next = cluster.getSpec().consensus().recoveryGeneration() + 1;
+        String wayOut = AcceptedLoss.needsNoPerson(cluster, seen)
+                ? " spec.ephemeralState accepts this, so the operator recovers from the newest remaining log once every voter runs."
+                : " Restore the old disks if they exist; otherwise raise spec.consensus.recoveryGeneration to "
+                        + (cluster.recoveryGeneration() + 1) + ", which recovers from the newest remaining log.";
         // The way out that agents name besides is that of a cluster without an operator.
         String said = losses.values().iterator().next().split("\\. ", 2)[0];
         return Optional.of(UnreachableMembers.names(List.copyOf(losses.keySet())) + ": "
                 + ClusterConditions.sentence(said)
-                + " Restore the old disks if they exist; otherwise raise spec.consensus.recoveryGeneration to " + next
-                + ", which recovers from the newest remaining log.");
+                + wayOut);
     }
 
     /** The rollback switches Raft off, and its agents then stop reporting the loss. */

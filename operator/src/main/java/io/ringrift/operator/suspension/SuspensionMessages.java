@@ -100,7 +100,7 @@ public final class SuspensionMessages {
                 + UnreachableMembers.names(pods(suspension))
                 + ", because the other pods ended while Raft was off. Its last changes may be lost. Before you"
                 + " bring the queue back, raise spec.consensus.recoveryGeneration to "
-                + (cluster.getSpec().consensus().recoveryGeneration() + 1)
+                + (cluster.recoveryGeneration() + 1)
                 + ", which recovers from the newest remaining log.";
     }
 

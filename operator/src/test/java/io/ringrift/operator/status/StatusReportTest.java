@@ -338,6 +338,11 @@ class StatusReportTest {
                 LATER);
         assertThat(condition(after, "DataLoss").getStatus()).isEqualTo("False");
         assertThat(condition(after, "DataLoss").getMessage()).contains(log, "later writes are lost");
+        RingRiftCluster raisedAgain = cluster("{stage: 0, consensus: {shadow: true, recoveryGeneration: 2}}", null);
+        ClusterObservation former = three(withRaft(healthy("demo-0", 1, "demo-2", 4), recovered));
+        assertThat(condition(report(raisedAgain, former, LATER), "DataLoss").getMessage())
+                .as("the next recovery does not show the log of this one")
+                .doesNotContain(log);
         assertThat(Transitions.between(before, after))
                 .extracting(Transition::reason)
                 .containsExactly("DataRecovered");

@@ -1,5 +1,7 @@
 package io.ringrift.agent.raft.group;
 
+import io.ringrift.agent.config.AgentConfig;
+import io.ringrift.agent.config.StateStorage;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.Streak;
@@ -22,6 +24,15 @@ public final class LostGroupDetector {
 
     private final Streak nobody = new Streak();
     private boolean refuted;
+    private List<String> missing = List.of();
+
+    /**
+     * Whether members that do not vote must be heard too. A former voter may have the last copy of a state that is
+     * meant to last. Otherwise only the voters count, so that a pod which cannot start holds nothing up.
+     */
+    public static boolean awaitsAllMembers(AgentConfig.Raft config) {
+        return config.known().group().isPresent() && config.storage() != StateStorage.EPHEMERAL;
+    }
 
     /**
      * Takes how things are. What was refuted stays so until somebody has a log: else a voter that founds the next group would be waited for by one that
@@ -29,21 +40,24 @@ public final class LostGroupDetector {
      *
      * @param hasLog whether this node's disk holds a log, or is about to
      * @param voters node ids of the other voters
-     * @param members node ids of all other members
+     * @param awaited node ids of the other members that must have been heard; see {@link #awaitsAllMembers}
      * @param heard what each other member said last, to this run
      */
     public void look(
             boolean hasLog,
             List<String> voters,
-            Collection<String> members,
+            Collection<String> awaited,
             Map<String, VoterStatus> heard,
             Duration now) {
         if (hasLog || heard.values().stream().anyMatch(VoterStatus::holds)) {
             reset();
             return;
         }
-        boolean everybody = heard.keySet().containsAll(members);
-        boolean none = everybody
+        missing = awaited.stream()
+                .filter(nodeId -> !heard.containsKey(nodeId))
+                .sorted()
+                .toList();
+        boolean none = missing.isEmpty()
                 && heard.entrySet().stream()
                         .allMatch(said -> voters.contains(said.getKey())
                                 ? isEmpty(said.getValue())
@@ -65,6 +79,14 @@ public final class LostGroupDetector {
     /** Whether the group that is told of exists on no disk. */
     public boolean isRefuted() {
         return refuted;
+    }
+
+    /** Whose answer is missing before another group can be founded, in a sentence. */
+    public Optional<String> waiting() {
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("This voter has no Raft log, and waits for the members that may have one;" + " missing: "
+                        + String.join(", ", missing) + ".");
     }
 
     /** Whether all these voters have found the same, so that the next group can be founded with them. */
@@ -110,5 +132,6 @@ public final class LostGroupDetector {
     public void reset() {
         nobody.end();
         refuted = false;
+        missing = List.of();
     }
 }

@@ -40,6 +40,7 @@ class LostGroupDetectorTest {
     void whoWasNotHeardUpholdsIt() {
         heard.remove("n-3");
         assertThat(refutedAfter(LostGroupDetector.PATIENCE.multipliedBy(9))).isFalse();
+        assertThat(lostGroupDetector.waiting().orElseThrow()).endsWith("missing: n-3.");
     }
 
     @Test

@@ -47,11 +47,8 @@ public final class Remains {
     /** Why the spec would stop the Raft group that was found; empty if it would not. */
     public Optional<String> problem() {
         int wanted = model.spec().consensus().recoveryGeneration();
-        long reached = shown.stream()
-                .mapToLong(RunningConfig::recoveryGeneration)
-                .max()
-                .orElse(0);
-        return reached <= wanted
+        int reached = reachedGeneration();
+        return reached <= recoveryGeneration()
                 ? Optional.empty()
                 : Optional.of("spec.consensus.recoveryGeneration is " + wanted
                         + ", but the cluster of this name has already reached " + reached
@@ -80,18 +77,34 @@ public final class Remains {
 
     /** What is known of the replicated state, so that a restore without its volumes is reported; null if nothing. */
     public ReplicatedStateStatus state(Instant now) {
+        int recovery = recoveryGeneration();
         if (model.state() != null) {
-            return model.state();
+            return model.state().withRecoveryGeneration(recovery);
         }
-        int recovery = model.spec().consensus().recoveryGeneration();
         return stored.stream()
                 .flatMap(config -> config.stateGroup().stream())
                 .filter(group -> recoveryGeneration(group).equals(Optional.of((long) recovery)))
                 .findFirst()
                 .map(group -> new ReplicatedStateStatus(group, null, now.toString(), recovery, null))
-                .orElseGet(() -> stored.stream().anyMatch(RuntimeConfig::tellsOfEarlierState)
+                .orElseGet(() -> recovery > model.recoveryGeneration()
+                                || stored.stream().anyMatch(RuntimeConfig::tellsOfEarlierState)
                         ? ReplicatedStateStatus.empty(recovery)
                         : null);
+    }
+
+    /** Where the operator raises the generation itself, no manifest has the number. */
+    private int recoveryGeneration() {
+        return Math.max(model.recoveryGeneration(), model.ephemeralState() ? reachedGeneration() : 0);
+    }
+
+    private int reachedGeneration() {
+        return Math.clamp(
+                shown.stream()
+                        .mapToLong(RunningConfig::recoveryGeneration)
+                        .max()
+                        .orElse(0),
+                0,
+                Integer.MAX_VALUE);
     }
 
     private Optional<RunningConfig> shownBy(RuntimeConfig config) {

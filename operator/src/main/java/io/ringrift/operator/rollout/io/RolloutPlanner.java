@@ -179,7 +179,7 @@ public final class RolloutPlanner {
     /** Who raises the recovery generation has a group founded from whatever is left, or from nothing. */
     private static boolean raftHasRun(RingRiftCluster cluster, ClusterModel model) {
         boolean holdsState = ReplicatedStateStatus.isHeld(model.state());
-        boolean recovers = model.spec().consensus().recoveryGeneration() > 0;
+        boolean recovers = model.recoveryGeneration() > 0;
         return holdsState
                 || !recovers
                         && cluster.knownStatus().history().stream()

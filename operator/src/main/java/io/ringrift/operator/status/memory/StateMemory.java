@@ -19,7 +19,7 @@ public final class StateMemory {
      * What is to be remembered.
      *
      * @param before null: nothing was
-     * @param recoveryGeneration of the resource; whoever raises it knows of the loss, and has decided
+     * @param recoveryGeneration the one in force; whoever raises it knows of the loss, and has decided
      * @param acknowledged the time of the loss that a user has acknowledged
      * @param written a group that holds state, or did a moment ago, and that {@code before} does not name
      * @return null if the cluster has never had a state
@@ -35,16 +35,12 @@ public final class StateMemory {
                 && before.recoveryGeneration() != null
                 && before.recoveryGeneration() == recoveryGeneration;
         var recorded = same ? before : ReplicatedStateStatus.empty(recoveryGeneration);
-        String incarnation = (recoveryGeneration + 1) + "-";
+        String incarnation = groupPrefix(recoveryGeneration);
         ReplicatedStateStatus known = written.filter(
                         group -> recorded.heldSince() == null && group.startsWith(incarnation))
                 .map(group -> recorded.withGroup(group).withHeldSince(now.toString()))
                 .orElse(recorded);
-        Optional<RaftPeer> leader = seen.raftLeader()
-                // One of before the recovery generation was raised is there for a moment still.
-                .filter(peer -> peer.group()
-                        .filter(group -> !group.startsWith(incarnation))
-                        .isEmpty());
+        Optional<RaftPeer> leader = seen.raftLeader().filter(peer -> isCurrent(peer, recoveryGeneration));
         boolean said = known.group() != null && seen.lostStates().contains(known.group());
         if (known.heldSince() != null
                 && (said || leader.filter(peer -> isAnother(known, peer)).isPresent())) {
@@ -57,6 +53,18 @@ public final class StateMemory {
         }
         ReplicatedStateStatus next = over(held(known, leader, now), acknowledged);
         return before == null && ReplicatedStateStatus.isBlank(next) ? null : next;
+    }
+
+    /** False for a peer of another generation's group, which is reported for a moment after the generation was raised. */
+    public static boolean isCurrent(RaftPeer peer, int recoveryGeneration) {
+        return peer.group()
+                .filter(group -> !group.startsWith(groupPrefix(recoveryGeneration)))
+                .isEmpty();
+    }
+
+    /** How the ids of that recovery generation's groups begin. */
+    private static String groupPrefix(int recoveryGeneration) {
+        return (recoveryGeneration + 1) + "-";
     }
 
     /**
