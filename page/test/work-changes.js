@@ -156,7 +156,7 @@ export async function useWhileItChanges(page, agent) {
   await marksOldData(page, agent);
 }
 
-/** Under a name that is not loopback's, the agent asks for the token. @param {import("playwright-core").Browser} browser @param {Agent} agent */
+/** Under a public name, the agent asks for the token. @param {import("playwright-core").Browser} browser @param {Agent} agent */
 export const logIn = (browser, agent) =>
   visit(browser, `${agent.url.replace("127.0.0.1", OTHER_HOST)}/ui`, async (page) => {
     await page.locator("#service", { hasText: "Serving" }).waitFor();

@@ -383,6 +383,8 @@ class Transport:
         hint = ""
         if has_no_code(error):
             hint = f" {self.endpoints.shown(url)} answered with {quoted(content, response.headers.get('Location'))}."
+        elif isinstance(error, Unauthorized) and error.details.get("reason") == "no_credential":
+            pass  # No token would help, and the agent has said what does.
         elif isinstance(error, Unauthorized) and token:
             hint = f" The token that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
         elif isinstance(error, Unauthorized) and self.settings.credential.file is not None:

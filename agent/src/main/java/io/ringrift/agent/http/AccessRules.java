@@ -1,5 +1,6 @@
 package io.ringrift.agent.http;
 
+import io.ringrift.agent.config.Printable;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.security.Credential;
 import io.vertx.core.MultiMap;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Decides whether a request may do what it asks.
@@ -21,13 +21,6 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
 
     /** Istio's proxy passes on the requests of other pods from this loopback address. */
     private static final String MESH_PROXY = "127.0.0.6";
-
-    /** A web page can make any other name resolve to loopback, and then read the answers. */
-    private static final Pattern LOOPBACK_NAME =
-            Pattern.compile("(?i)(localhost\\.?|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)])(:\\d*)?");
-
-    private static final String OTHER_NAME = "The Host of this request is no loopback name, so it may come from a web"
-            + " page. Call the agent as localhost, 127.0.0.1 or [::1].";
 
     /** @return why not, as a sentence; empty: go ahead */
     public Optional<String> refusal(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
@@ -47,11 +40,17 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     }
 
     private boolean mayReadFreely(MultiMap headers, String remoteHost) {
-        return isOwnPod(remoteHost) ? namesLoopback(headers) : !protectReads.getAsBoolean();
+        return isOwnPod(remoteHost) ? publicName(headers).isEmpty() : !protectReads.getAsBoolean();
     }
 
-    private static boolean namesLoopback(MultiMap headers) {
-        return headers.getAll(HttpHeaders.HOST).stream().allMatch(LOOPBACK_NAME.asMatchPredicate());
+    /** Why the request may come from a web page, as a sentence; empty if it cannot. */
+    private static Optional<String> publicName(MultiMap headers) {
+        return headers.getAll(HttpHeaders.HOST).stream()
+                .filter(host -> !LocalNames.includes(host))
+                .findFirst()
+                .map(host -> "The Host of this request is " + Printable.of(host)
+                        + ", so it may come from a web page. It must be " + LocalNames.ALLOWED
+                        + ": call the agent as localhost or by its address.");
     }
 
     /** Whether a request from this address comes from the agent's own pod. */
@@ -62,7 +61,8 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     private Optional<String> withCredential(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
         String header = headers.get(HttpHeaders.AUTHORIZATION);
         if (header == null && needed == Route.Access.STATE && isOwnPod(remoteHost)) {
-            return Optional.of(OTHER_NAME + " Or send the cluster's credential: Authorization: Bearer TOKEN.");
+            return publicName(headers)
+                    .map(why -> why + " Or send the cluster's credential: Authorization: Bearer TOKEN.");
         }
         if (header == null) {
             String why = needed == Route.Access.STATE
@@ -85,12 +85,14 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     }
 
     private Optional<String> withoutCredential(Route.Access needed, MultiMap headers, String remoteHost) {
-        if (needed != Route.Access.PEER && isOwnPod(remoteHost) && !namesLoopback(headers)) {
-            return Optional.of(OTHER_NAME);
+        Optional<String> publicName = publicName(headers);
+        if (needed != Route.Access.PEER && isOwnPod(remoteHost) && publicName.isPresent()) {
+            return publicName;
         }
         if (needed == Route.Access.STATE) {
             return Optional.of("Reads are protected (RINGRIFT_PROTECT_READS) and this agent has no credential, so it"
-                    + " answers only loopback; set RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE.");
+                    + " answers only loopback. Give the agent and the caller a token in RINGRIFT_CLUSTER_AUTH_TOKEN, or"
+                    + " set RINGRIFT_PROTECT_READS=false at the agent to let everybody read.");
         }
         if (headers.contains(HttpHeaders.ORIGIN)) {
             // Any web page can make the browser on this machine send to loopback.

@@ -130,7 +130,10 @@ public final class Dispatcher {
         }
         access.refusal(route.access(), request.headers(), host(request), clock.get())
                 .ifPresent(why -> {
-                    throw new ApiException(ErrorCode.UNAUTHORIZED, why);
+                    // Clients must not advise a token that this agent could not check.
+                    throw access.credential().current().isPresent()
+                            ? new ApiException(ErrorCode.UNAUTHORIZED, why)
+                            : new ApiException(ErrorCode.UNAUTHORIZED, why, JsonObject.of("reason", "no_credential"));
                 });
         return route;
     }

@@ -239,6 +239,20 @@ class RequestChecksTest {
     }
 
     @Test
+    void anAgentWithoutACredentialSaysThatNoTokenHelps() {
+        try (TestAgent open = new TestAgent(TestAgent.Setup.standard().withoutToken())) {
+            var fromAPage = HttpRequest.newBuilder(open.uri("/kv/a"))
+                    .header("Origin", "http://page.example")
+                    .DELETE();
+
+            assertThat(TestAgent.json(open.send(fromAPage))
+                            .getJsonObject("details")
+                            .getString("reason"))
+                    .isEqualTo("no_credential");
+        }
+    }
+
+    @Test
     void withoutACredentialLoopbackMayChangeAndABrowserMayNot() {
         try (TestAgent open = new TestAgent(TestAgent.Setup.standard().withoutToken())) {
             HttpRequest.Builder put = HttpRequest.newBuilder(open.uri("/kv/a"))

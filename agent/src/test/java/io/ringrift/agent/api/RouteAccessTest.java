@@ -114,9 +114,19 @@ class RouteAccessTest {
         "example.com:8770, false",
         "localhost.example.com, false",
         "127.0.0.1.example.com:8770, false",
-        "0.0.0.0:8770, false"
+        "internal.example.com, false",
+        "host.internal.example.com, false",
+        "example.notinternal, false",
+        "example.com., false",
+        "0.0.0.0:8770, true",
+        "192.168.1.5, true",
+        "[::]:8770, true",
+        "my_laptop-2:8770, true",
+        "agent.localhost, true",
+        "host.docker.internal:8770, true",
+        "Host.Containers.Internal., true"
     })
-    void onlyALoopbackNameReadsWithoutAToken(String host, boolean readsState) throws IOException {
+    void noPublicNameReadsWithoutAToken(String host, boolean readsState) throws IOException {
         for (boolean protect : List.of(true, false)) {
             configure(protect, "");
             assertVerdicts("127.0.0.1", host, null, route -> anonymous(route, readsState));

@@ -68,14 +68,15 @@ class GoodConfigurationTest {
                         Path.of("/work-dir/ringrift-data/host-7"),
                         AgentConfig.Keep.DEFAULT,
                         AgentConfig.Output.DEFAULT,
-                        new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
+                        new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true),
                         new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
     }
 
     @Test
-    void anAgentWithATokenProtectsReadsUnlessTheyAreOpened() {
+    void anAgentWithOrWithoutATokenProtectsReadsUnlessTheyAreOpened() {
         String token = "RINGRIFT_CLUSTER_AUTH_TOKEN=a-token-of-some-length";
 
+        assertThat(Inputs.config().security().protectReads()).isTrue();
         assertThat(Inputs.config(token).security().protectReads()).isTrue();
         assertThat(Inputs.config(token, "RINGRIFT_PROTECT_READS=false")
                         .security()

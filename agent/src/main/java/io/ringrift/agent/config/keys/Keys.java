@@ -244,7 +244,7 @@ public final class Keys {
     public static final Key<Boolean> PROTECT_READS = Key.live(
             "RINGRIFT_PROTECT_READS",
             Values.BOOLEAN,
-            "true with a token; otherwise false",
+            "true",
             "Whether reading keys, work, assignments, locks and backups needs the token, except from loopback.");
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",

@@ -161,14 +161,12 @@ final class ConfigParser {
         secretFiles.checkTls();
         LimitedTokens tokens = settings.get(Keys.LIMITED_TOKENS).orElse(LimitedTokens.NONE);
         tokens.ignored().forEach(why -> findings.warn(Keys.LIMITED_TOKENS.name() + ": " + why));
-        var token = secretFiles.authToken();
-        var ring = secretFiles.tokenRing();
         return new Security(
-                token,
+                secretFiles.authToken(),
                 fixed.gossipKeysFile(),
                 fixed.tlsDir(),
-                ring,
-                settings.get(Keys.PROTECT_READS).orElse(token.isPresent() || ring.isPresent()),
+                secretFiles.tokenRing(),
+                settings.get(Keys.PROTECT_READS).orElse(true),
                 tokens,
                 outsidePort());
     }
