@@ -98,7 +98,10 @@ public record StopPlanner(DisruptionView view, boolean complete, List<Pod> poolP
         if (!isDrained(work)) {
             return waiting(Optional.empty());
         }
-        Optional<String> workers = awaited(Stream.concat(poolPods.stream(), busyAboveVoters(work)));
+        // No pool would remove an orphan.
+        Stream<Pod> owned = poolPods.stream()
+                .filter(pod -> !pod.getMetadata().getOwnerReferences().isEmpty());
+        Optional<String> workers = awaited(Stream.concat(owned, busyAboveVoters(work)));
         return workers.isPresent()
                 ? waiting(workers.map(pods -> "the voters keep the queue running for " + pods))
                 : new StopStatus(StopStatus.STOPPED, requested(), null, atRisk.isEmpty() ? null : true);

@@ -29,6 +29,7 @@ import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.LimitedTokens;
+import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.storage.io.DeletedClaims;
 import io.ringrift.operator.suspension.io.VoterPoll;
 import io.ringrift.operator.validation.AcceptedSpec;
@@ -112,7 +113,9 @@ final class ClusterObserver {
                 image,
                 model,
                 pods,
-                cluster.wantsStop() && !model.stopped() ? poolPods(model, context) : List.of(),
+                (cluster.wantsStop() && !model.stopped()) || SecurityConditions.isRotating(cluster.knownStatus())
+                        ? poolPods(model, context)
+                        : List.of(),
                 seen,
                 complete,
                 agents.written(cluster),
@@ -177,16 +180,11 @@ final class ClusterObserver {
         return context.getSecondaryResourcesAsStream(Pod.class).toList();
     }
 
-    /** Leaves out orphans, which no pool would remove. */
     private static List<Pod> poolPods(ClusterModel model, Context<RingRiftCluster> context) {
         List<Pod> found = new ArrayList<>();
         PagedLister.forEach(
                 context.getClient().pods().inNamespace(model.namespace()).withLabel(Labels.POOL_OF, model.name()),
-                (Pod pod) -> {
-                    if (!pod.getMetadata().getOwnerReferences().isEmpty()) {
-                        found.add(pod);
-                    }
-                });
+                (Pod pod) -> found.add(pod));
         return found;
     }
 

@@ -1,5 +1,6 @@
 package io.ringrift.operator.reconcile;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -90,7 +91,7 @@ final class ObjectActor {
         ClusterModel model = observed.model();
         agents.pace(observed, plan);
         Map<String, Secret> stored = observed.secrets().get();
-        ClusterSecrets secrets = secrets(cluster, model, stored, observed.seen(), observed.now());
+        ClusterSecrets secrets = secrets(cluster, model, stored, observed.seen(), observed.poolPods(), observed.now());
         // The push need not wait for the ConfigMap: whoever takes over from here writes the same into it.
         // Only a new credential has to be stored before the agents hear of it.
         boolean pushFirst = secrets.changes().isEmpty();
@@ -134,7 +135,7 @@ final class ObjectActor {
     /** Has the agents polled with the Secrets that are stored, and writes nothing. */
     void pollOnly(RingRiftCluster cluster, ClusterModel model, ClusterObservation seen, Instant now) {
         agents.pollOnly(
-                model, seen, secrets(cluster, model, objects.secrets(model).get(), seen, now));
+                model, seen, secrets(cluster, model, objects.secrets(model).get(), seen, List.of(), now));
     }
 
     private ClusterSecrets secrets(
@@ -142,12 +143,13 @@ final class ObjectActor {
             ClusterModel model,
             Map<String, Secret> stored,
             ClusterObservation seen,
+            List<Pod> poolPods,
             Instant now) {
         return ClusterSecrets.decide(
                 model,
                 stored,
                 GossipAnnotation.occasion(cluster, model, seen),
-                TokenHolders.of(cluster, seen),
+                TokenHolders.of(cluster, seen, poolPods),
                 certificates,
                 now,
                 random);

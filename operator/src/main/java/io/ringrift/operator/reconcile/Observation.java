@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * @param foreign the workload that the resource refers to, if it does
  * @param agentImage the agents' image if the spec names none
  * @param pods all that carry the cluster's label, members or not
- * @param poolPods the pods of its pools; empty unless the cluster is stopping
+ * @param poolPods the pods of its pools; empty unless the cluster is stopping or its credential is being rotated
  * @param seen the members' pods and their agents' replies
  * @param complete every agent has been asked once; until then nobody can say how the cluster is
  * @param writtenGroup the Raft group that holds state by an agent's event, if the status does not name it yet

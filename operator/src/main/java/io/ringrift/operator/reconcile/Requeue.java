@@ -7,6 +7,7 @@ import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.hooks.PrometheusQueries;
+import io.ringrift.operator.secrets.TokenRotation;
 import io.ringrift.operator.status.ClusterHealth;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.suspension.io.VoterPoll;
@@ -34,6 +35,9 @@ final class Requeue {
 
     /** Only the polls of a running queue tell of a drained node, or of a job that has become worth protecting. */
     private static final Duration FOR_NODES = Duration.ofSeconds(3);
+
+    /** No event tells that the last pool pod from before a rotation has gone. */
+    private static final Duration FOR_OLD_TOKENS = Duration.ofSeconds(30);
 
     private Requeue() {}
 
@@ -88,6 +92,11 @@ final class Requeue {
                     .filter(rotation ->
                             !rotation.behind().isEmpty() || rotation.revokedBy().isPresent())
                     .ifPresent(rotation -> due.add(FOR_OBSTACLES));
+            outcome.objects()
+                    .secrets()
+                    .rotation()
+                    .filter(TokenRotation::overlaps)
+                    .ifPresent(rotation -> due.add(FOR_OLD_TOKENS));
             if (!observed.model().stopped()) {
                 forStartingPods(observed.seen()).ifPresent(due::add);
             }

@@ -55,7 +55,7 @@ public record TokenRing(List<String> tokens, long revision, Optional<String> ful
         return tokens.getFirst();
     }
 
-    Instant changed() {
+    public Instant changed() {
         return Instant.ofEpochSecond(revision);
     }
 

@@ -40,7 +40,7 @@ class TokenRotationTest {
                     }
                     reports.put(pod, report(mounted.get(pod), Set.of(), positions(mounted.get(pod))));
                 }
-                var holders = new TokenHolders(reports, Set.of(), false, Optional.empty());
+                var holders = new TokenHolders(reports, Set.of(), false, List.of(), Optional.empty());
                 stored = next(stored, credential, holders, NOW.plusSeconds(10L * tick))
                         .ring();
                 for (TokenRing sender : mounted.values()) {
@@ -73,7 +73,7 @@ class TokenRotationTest {
     void anUnusedTokenEndsAfterFiveMinutes() {
         TokenRing both = ring(NEW, OLD);
         var reports = Map.of("a", report(both, Set.of(), Set.of(1)));
-        var unused = new TokenHolders(reports, Set.of(), false, Optional.empty());
+        var unused = new TokenHolders(reports, Set.of(), false, List.of(), Optional.empty());
 
         assertThat(next(both, NEW, unused, NOW.plusSeconds(299)).overlaps()).isTrue();
         assertThat(next(both, NEW, unused, NOW.plusSeconds(301)).overlaps()).isFalse();
@@ -94,7 +94,7 @@ class TokenRotationTest {
 
     @Test
     void poolMembersGetTheTimeOfADeliveryAndKeepTheOldToken() {
-        var holders = new TokenHolders(Map.of(), Set.of(), true, Optional.empty());
+        var holders = new TokenHolders(Map.of(), Set.of(), true, List.of(), Optional.empty());
 
         assertThat(next(ring(NEW, OLD), NEW, holders, LATER).heldForPools()).isTrue();
         assertThat(next(ring(OLD, NEW), NEW, holders, NOW).ring().first()).isEqualTo(OLD);
@@ -105,8 +105,21 @@ class TokenRotationTest {
     }
 
     @Test
+    void theOldTokenEndsOnceNoPoolPodIsOlderThanTheRotation() {
+        TokenRing ring = ring(NEW, OLD);
+        var unused = Map.of("a", report(ring, Set.of(), Set.of(1)));
+        Instant newer = NOW.plusSeconds(1);
+
+        var oneOld = new TokenHolders(unused, Set.of(), true, List.of(NOW, newer), Optional.empty());
+        assertThat(next(ring, NEW, oneOld, LATER).heldForPools()).isTrue();
+
+        var allNew = new TokenHolders(unused, Set.of(), true, List.of(newer, newer), Optional.empty());
+        assertThat(next(ring, NEW, allNew, LATER).ring().tokens()).containsExactly(NEW);
+    }
+
+    @Test
     void aRevocationWithPoolMembersEndsAtTheTimeThatItFirstNamed() {
-        var holders = new TokenHolders(Map.of(), Set.of(), true, REVOKE);
+        var holders = new TokenHolders(Map.of(), Set.of(), true, List.of(), REVOKE);
         TokenRotation rotation = next(ring(OLD), NEW, holders, LATER);
         Instant end = rotation.revokedBy().orElseThrow();
         assertThat(end).isEqualTo(LATER.plus(Duration.ofMinutes(6)));
@@ -166,11 +179,11 @@ class TokenRotationTest {
     }
 
     private static TokenHolders silent(Optional<String> revocation) {
-        return new TokenHolders(Map.of(), Set.of("a"), false, revocation);
+        return new TokenHolders(Map.of(), Set.of("a"), false, List.of(), revocation);
     }
 
     private static TokenHolders using(TokenRing ring, Optional<String> revocation) {
         var reports = Map.of("a", report(ring, Set.of(1), Set.of()), "b", report(ring, Set.of(), Set.of(1)));
-        return new TokenHolders(reports, Set.of(), false, revocation);
+        return new TokenHolders(reports, Set.of(), false, List.of(), revocation);
     }
 }
