@@ -24,7 +24,7 @@ import ringrift
 from .agents import TOKEN, Cluster, free_ports, until
 from .limited_tokens import Tokens
 from .manual import blocks
-from .programs import Program
+from .programs import RINGRIFT, Program, working
 from .test_tokens import all_routes, documented_routes, own_item
 
 SERVER_NAME = "demo.ml.svc"
@@ -212,6 +212,23 @@ def test_the_connection_that_is_idle_longest_makes_room(cluster, tokens):
         with pytest.raises((ConnectionError, ssl.SSLError)):
             ask(connections[0], token, "GET /")
         assert ask(connections[-100], token, "GET /") == 200
+
+
+def test_the_recipe_for_ci_submits_and_reads_no_key(cluster, tokens, tmp_path, monkeypatch):
+    token = tokens.create("pipeline", "submit", "count")
+    joined = cluster.joined | {"RINGRIFT_CLUSTER_AUTH_TOKEN": token}
+    monkeypatch.setenv("RINGRIFT_JOIN", "export " + " ".join(f"{name}={value}" for name, value in joined.items()))
+    step = blocks("submitting.md", "sh")[-2].replace("ringrift work", f"{' '.join(RINGRIFT)} work")
+
+    with ringrift.Client(cluster.urls, token=tokens.create("counter", "worker", "count")) as worker:
+        worker.worker("count")(lambda work: work.config["to"])
+        with working(worker):
+            sh(f"CI_COMMIT_SHA=1a2b\n{step}{step}", tmp_path)
+
+    results = [json.loads(line) for line in (tmp_path / "results.jsonl").read_text().splitlines()]
+    assert [result["submitted_by"] for result in results] == ["pipeline"] * 4
+    assert ask_anew(cluster, "127.0.1.20", token, "GET /kv") == 403
+    assert ask_anew(cluster, "127.0.1.20", None, "GET /kv") == 401
 
 
 def test_the_client_checks_the_ca_and_the_name(cluster, tokens, tmp_path, monkeypatch):

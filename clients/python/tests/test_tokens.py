@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import json
 import re
-import subprocess
 from concurrent import futures
 
 import pytest
@@ -14,7 +12,6 @@ import ringrift
 
 from .agents import ROOT, TOKEN, Cluster, until
 from .limited_tokens import Tokens, send
-from .manual import blocks
 from .programs import MARK, RINGRIFT, Program, working
 
 
@@ -267,18 +264,12 @@ def test_a_revocation_stops_the_job_and_the_worker(client, tokens, work_type, tm
     assert client.work.get(item.work_id).claimed_by.startswith("doomed--")
 
 
-def test_sweeps_and_the_recipe_for_ci_need_only_limited_tokens(tokens, kubectl, environment, tmp_path, monkeypatch):
+def test_sweeps_need_only_limited_tokens(tokens, environment):
     token = tokens.create("pipeline", "submit", "count")
-    (kubectl / "forbidden").write_text("secrets")
     with ringrift.Client(token=tokens.create("counter", "worker", "count")) as worker:
         worker.worker("count")(lambda work: work.config["to"])
         with working(worker), ringrift.Client(token=token) as submitter:
             assert list(submitter.work.map("count", ({"to": n} for n in range(60)))) == list(range(60))
-            monkeypatch.setenv("RINGRIFT_CLUSTER_AUTH_TOKEN", token)
-            step = blocks("submitting.md", "sh")[-2].replace("ringrift work", f"{' '.join(RINGRIFT)} work")
-            subprocess.run(["sh", "-ec", f"CI_COMMIT_SHA=1a2b\n{step}{step}"], cwd=tmp_path, check=True, timeout=120)
-    results = [json.loads(line) for line in (tmp_path / "results.jsonl").read_text().splitlines()]
-    assert [result["submitted_by"] for result in results] == ["pipeline"] * 4
 
 
 @pytest.mark.parametrize("role", ["submit", "worker", "read", "revoked"])

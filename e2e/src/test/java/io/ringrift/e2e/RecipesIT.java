@@ -75,41 +75,31 @@ class RecipesIT {
     }
 
     @Test
-    void anotherPodAndCiSubmitWithWhatThePageGivesThem() throws IOException {
-        for (String manifest : SUBMITTING.blocks("yaml").subList(0, 2)) {
-            kubernetes.kubectlWith(manifest, "apply", "-f", "-").ok();
-        }
-        String create = blocks("submitting.md", "bash");
-        shell(create.strip() + " > ci.token").ok();
-        String asCi = """
-                export RINGRIFT_CLUSTER_AUTH_TOKEN=$(cat ci.token)
-                token=$(kubectl create token ci)
-                kubectl config view --flatten > ci.yaml
-                export KUBECONFIG=ci.yaml
-                kubectl config set-credentials ci --token="$token"
-                kubectl config set-context --current --user=ci
-                """;
-        String step = SUBMITTING.blocks("sh").getFirst();
+    void anotherPodSubmitsWithWhatThePageGivesIt() {
+        kubernetes
+                .kubectlWith(SUBMITTING.blocks("yaml").getFirst(), "apply", "-f", "-")
+                .ok();
 
         shell("kubectl wait --for=condition=Complete job/submit --timeout=2m").ok();
-        shell(asCi + "CI_COMMIT_SHA=1a2b3c\n" + step + step).ok();
+    }
+
+    @Test
+    void ciSubmitsWithoutKubernetesAndReadsNoKey() throws IOException {
+        assumeTrue(kubernetes.faults().isPresent(), "only the network of e2e/kube can get another machine");
+        shell(withNodePort(blocks("submitting.md", "bash"))).ok();
+        String step = SUBMITTING.blocks("sh").getFirst();
+
+        startOnMachineBesideTheNodes(
+                "ci.out",
+                "unset KUBECONFIG\nRINGRIFT_JOIN=$(cat ci.sh)\nCI_COMMIT_SHA=1a2b3c\n" + step + step
+                        + "ringrift kv get any");
+
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(
+                        () -> assertThat(home.resolve("ci.out")).content().endsWith("exit 77\n"));
         assertThat(Files.readAllLines(home.resolve("results.jsonl")))
                 .hasSize(4)
                 .allMatch(line -> line.contains("submitted_by"));
-        assertThat(shell(asCi + "unset RINGRIFT_CLUSTER_AUTH_TOKEN\n" + step).err())
-                .contains("default:ci lacks the permission to get secrets");
-
-        // Each rule that is taken away is one that the command needs earlier than the one before.
-        List<String> permissions = List.of("list pods", "create pods/portforward");
-        for (int rule = permissions.size() - 1; rule >= 0; rule--) {
-            String removal = "[{\"op\": \"remove\", \"path\": \"/rules/" + rule + "\"}]";
-            kubernetes
-                    .kubectl("patch", "role", "submit-work", "--type=json", "-p", removal)
-                    .ok();
-            Command.Result denied = shell(asCi + step);
-            assertThat(denied.err()).contains("default:ci lacks the permission to " + permissions.get(rule));
-            assertThat(denied.exit()).isEqualTo(77);
-        }
     }
 
     @Test
@@ -124,10 +114,8 @@ class RecipesIT {
         String pods = "kubectl get pods worker-0 worker-1 worker-2 -o jsonpath='{.items[*].metadata.uid}'";
         String before = shell(pods).ok();
         String[] recipe = blocks("rented-machine.md", "sh").split("(?m)^(?=\\. \\./join)");
-        // This cluster has no load balancers, and join would wait half a minute for one.
-        shell(recipe[0].replace("\"outside\":{}", "\"outside\":{\"serviceType\":\"NodePort\"}"))
-                .ok();
-        startOnMachineBesideTheNodes(recipe[1]);
+        shell(withNodePort(recipe[0])).ok();
+        startOnMachineBesideTheNodes("rented.out", recipe[1]);
         shell(CONNECT + """
                 timeout 120 ringrift work add train '{}' --id rented-1 --wait
                 touch hold
@@ -212,16 +200,21 @@ class RecipesIT {
         });
     }
 
+    /** This cluster has no load balancers, and join would wait half a minute for one. */
+    private static String withNodePort(String recipe) {
+        return recipe.replace("\"outside\":{}", "\"outside\":{\"serviceType\":\"NodePort\"}");
+    }
+
     /** The nodes' network is isolated, so the machine is a further address on their switch. */
-    private static void startOnMachineBesideTheNodes(String script) throws IOException {
+    private static void startOnMachineBesideTheNodes(String output, String script) throws IOException {
         Files.writeString(home.resolve("machine.sh"), """
                 ip address replace 10.88.0.99/24 dev br0
                 ip address replace fd00:10:88::99/64 dev br0 nodad
                 %s
                 echo "exit $?"
                 """.formatted(script));
-        shell("timeout 5m '%s' switch %s sh machine.sh > rented.out 2>&1 &"
-                        .formatted(Tools.project("e2e/kube/kube"), kubernetes.clusterName()))
+        shell("timeout 5m '%s' switch %s sh machine.sh > %s 2>&1 &"
+                        .formatted(Tools.project("e2e/kube/kube"), kubernetes.clusterName(), output))
                 .ok();
     }
 
