@@ -21,7 +21,7 @@ imagePullSecrets: []
 agent:
   # The agent image of new clusters. Existing clusters keep theirs, so upgrading the operator restarts no pod.
   image:
-    registry: ""
+    registry: ""                    # empty: ringrift/* comes from image.registry
     repository: ringrift/agent
     tag: ""
     digest: ""

@@ -96,6 +96,13 @@ annotations:
 {{- if and (not .registry) (hasPrefix "ringrift/" .repository) }}true{{ end -}}
 {{- end -}}
 
+{{/* The agent's image. Ours comes from the operator's registry by default; another repository may name its own. */}}
+{{- define "ringrift.agentImage" -}}
+{{- $image := deepCopy .Values.agent.image -}}
+{{- if include "ringrift.unpublished" $image }}{{ $_ := set $image "registry" .Values.image.registry }}{{ end -}}
+{{- include "ringrift.image" (list . $image) -}}
+{{- end -}}
+
 {{/* The pull policy of the operator's image. */}}
 {{- define "ringrift.pullPolicy" -}}
 {{- if include "ringrift.unpublished" .Values.image }}Never{{ else }}{{ .Values.image.pullPolicy }}{{ end -}}
@@ -103,7 +110,7 @@ annotations:
 
 {{/* What to do if the nodes lack the images. */}}
 {{- define "ringrift.registryAdvice" -}}
-Images without a registry are never pulled. Unless every node has them, set image.registry and agent.image.registry: make push prints the command.
+Images without a registry are never pulled. Unless every node has them, set image.registry: make push prints the command.
 {{- end -}}
 
 {{/* What Prometheus selects a kind of its objects by: (list $ .Values.metrics.serviceMonitor). */}}
@@ -149,7 +156,7 @@ Images without a registry are never pulled. Unless every node has them, set imag
 {{- $pullSecrets = append $pullSecrets .name -}}
 {{- end -}}
 {{- range $pair := list
-      (list "RINGRIFT_AGENT_IMAGE" (include "ringrift.image" (list . .Values.agent.image)))
+      (list "RINGRIFT_AGENT_IMAGE" (include "ringrift.agentImage" .))
       (list "RINGRIFT_AGENT_IMAGE_PULL_POLICY" .Values.agent.imagePullPolicy)
       (list "RINGRIFT_AGENT_IMAGE_PULL_SECRETS" (join "," $pullSecrets))
       (list "RINGRIFT_CLUSTER_DOMAIN" .Values.clusterDomain)

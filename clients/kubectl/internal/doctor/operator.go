@@ -23,7 +23,7 @@ func (e *examination) operator() {
 		e.find(0, Good, "operator", "An operator is active for this namespace", "")
 	case found.LacksImage:
 		e.find(0, Trouble, "operator", "The operator's image is not on its node, and is never pulled"+effect,
-			"Set the chart's image.registry and agent.image.registry: make push prints the command. Or load the images into every node.")
+			"Set the chart's image.registry: make push prints the command. Or load the images into every node.")
 	case len(found.Pods) > 0:
 		e.find(0, Trouble, "operator", "No operator is active"+effect, "Check the Events and logs of "+text.Names(found.Pods)+".")
 	case found.Hidden != "":

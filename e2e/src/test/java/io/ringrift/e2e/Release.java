@@ -55,9 +55,9 @@ final class Release implements AutoCloseable {
 
     /** Upgrades to the chart's default values, with a standby operator. The next {@link #upgrade} goes back to one. */
     void upgradeToDefaults() {
-        String registries = "image.registry=" + REGISTRY + ",agent.image.registry=" + REGISTRY;
+        String registry = "image.registry=" + REGISTRY;
         kubernetes
-                .helm("upgrade", NAME, chart, "-n", NAMESPACE, "--reset-values", "--wait", "--set", registries)
+                .helm("upgrade", NAME, chart, "-n", NAMESPACE, "--reset-values", "--wait", "--set", registry)
                 .ok();
     }
 

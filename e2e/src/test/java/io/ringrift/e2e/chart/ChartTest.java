@@ -241,6 +241,20 @@ class ChartTest {
                 .isEqualTo(policy.equals("Never"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {tag: a}                                | example.com/team/ringrift/agent:a
+            {tag: a, registry: example.org}         | example.org/ringrift/agent:a
+            {tag: a, repository: someone/agent}     | someone/agent:a
+            {tag: a, repository: example.org/agent} | example.org/agent:a
+            """)
+    void ourAgentComesFromTheOperatorsRegistryUnlessItsOwnIsNamed(String image, String reference) {
+        String values = "{image: {registry: example.com/team}, agent: {image: " + image + "}}";
+
+        assertThat(Rendered.of(values).env("RINGRIFT_AGENT_IMAGE")).isEqualTo(reference);
+        assertThat(Renderer.notes(values)).doesNotContain("never pulled");
+    }
+
     @Test
     void theOperatorLeavesADeadNodeWithinSecondsUnlessTheUserSaysOtherwise() {
         var pod = Rendered.installed(
