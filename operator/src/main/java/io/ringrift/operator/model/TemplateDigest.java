@@ -26,6 +26,11 @@ public final class TemplateDigest {
         return !Objects.equals(in(one), in(other));
     }
 
+    /** Whether the workload's template was made from what the user wants now. */
+    public static boolean isIn(StatefulSet workload, ClusterModel model) {
+        return of(model).equals(in(workload));
+    }
+
     private static String in(StatefulSet workload) {
         return workload.getSpec().getTemplate().getMetadata().getAnnotations().get(Labels.TEMPLATE);
     }

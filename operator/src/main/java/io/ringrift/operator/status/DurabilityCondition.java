@@ -85,8 +85,10 @@ public final class DurabilityCondition {
                 .toList();
         if (!members.isEmpty() && cluster.getSpec().storage() != null) {
             return Optional.of("The agents of " + UnreachableMembers.names(members) + " cannot write to their volumes."
-                    + " Set spec.template.spec.securityContext.fsGroup, which also changes the group and modes of the files on"
-                    + " your own volumes, or set spec.agent.securityContext.runAsUser to 0.");
+                    + " If the volumes ignore fsGroup, as hostPath and most NFS do, give their roots to the agent's user and"
+                    + " delete the pods, or set spec.agent.securityContext.runAsUser to 0. If the pods have no fsGroup, set"
+                    + " spec.template.spec.securityContext.fsGroup, which also changes the group and modes of the files on"
+                    + " your own volumes.");
         }
         if (members.isEmpty() || cluster.getSpec().stateVolume().isEmpty()) {
             return Optional.empty();

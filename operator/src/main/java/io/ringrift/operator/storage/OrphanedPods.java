@@ -30,7 +30,7 @@ public final class OrphanedPods {
                 .findFirst();
     }
 
-    /** The model to build the StatefulSet from: without one, it gets a stand-in that holds only that agent and its pod's ids. */
+    /** The model to build the StatefulSet from: without one, it gets a stand-in that holds only that pod's containers, volumes and ids. */
     public static ClusterModel asWorkloadOf(ClusterModel model, List<Pod> pods) {
         return onVolume(model, pods)
                 .map(pod -> model.with(Optional.of(standIn(pod, pods.size()))))
@@ -46,7 +46,9 @@ public final class OrphanedPods {
                 .withNewMetadata()
                 .endMetadata()
                 .withNewSpec()
-                .withContainers(PodAgent.in(pod).orElseThrow())
+                .withInitContainers(pod.getInitContainers())
+                .withContainers(pod.getContainers())
+                .withVolumes(pod.getVolumes())
                 .withSecurityContext(pod.getSecurityContext())
                 .endSpec()
                 .endTemplate()

@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VolumeAccessTest {
     private static final String STORAGE = "storage: {size: 4Gi},";
     private static final String KEY = "secret: {secretName: key, defaultMode: 256}";
+    private static final String NFS = "nfs: {server: s, path: /p}";
+    private static final String CLAIMS =
+            "volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}],";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -32,9 +35,18 @@ class VolumeAccessTest {
             projected: {sources: [{secret: {items: [{key: k, path: p, mode: 256}]}}]} | {}               |       | 0
             persistentVolumeClaim: {claimName: c}                                 | {}                   |       | 0
             persistentVolumeClaim: {claimName: c}                                 | {fsGroup: 7}         | 7     | 10001
-            persistentVolumeClaim: {claimName: c}                                 | {runAsNonRoot: true} |       | 10001
+            persistentVolumeClaim: {claimName: c}                                 | {runAsNonRoot: true} | 10001 | 10001
+            persistentVolumeClaim: {claimName: c}                                 | {runAsUser: 7}       | 7     | 7
+            secret: {secretName: key, defaultMode: 256}                           | {runAsNonRoot: true} | 10001 | 10001
+            csi: {driver: d}                                                      | {runAsNonRoot: true} | 10001 | 10001
+            csi: {driver: d}                                                      | {}                   |       | 0
+            csi: {driver: d, readOnly: true}                                      | {}                   | 10001 | 10001
+            persistentVolumeClaim: {claimName: c, readOnly: true}                 | {}                   | 10001 | 10001
+            nfs: {server: s, path: /p}                                            | {}                   | 10001 | 10001
+            image: {reference: model}                                             | {}                   | 10001 | 10001
             """)
-    void addingStorageChangesNoModeOfTheOwnersFiles(String volume, String pod, Long fsGroup, long user) {
+    void theAgentGetsAGroupOrRootAndIsRootOnlyToSpareTheOwnersFiles(
+            String volume, String pod, Long fsGroup, long user) {
         StatefulSet before = running(cluster("", volume, pod));
 
         PodSpec after = pod(cluster(STORAGE, volume, pod).with(Optional.of(before)));
@@ -46,22 +58,53 @@ class VolumeAccessTest {
 
     @Test
     void claimTemplatesHoldTheOwnersFilesToo() {
-        String claims = "volumeClaimTemplates: [{metadata: {name: data}, spec: {}}],";
-
-        assertThat(fsGroup(pod(cluster(STORAGE + claims, "emptyDir: {}", "{}"))))
+        assertThat(fsGroup(pod(cluster(STORAGE + CLAIMS, "emptyDir: {}", "{}"))))
                 .isNull();
     }
 
-    @Test
-    void aRootAgentStaysRootUntilThePodHasAnFsGroup() {
-        Optional<StatefulSet> root = Optional.of(running(cluster(STORAGE, KEY, "{}")));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {runAsNonRoot: true} | {}                   | 10001 | 10001
+            {runAsUser: 7}       | {}                   | 7     | 7
+            {runAsUser: 0}       | {runAsNonRoot: true} |       | 0
+            """)
+    void anAgentWhoseUserIsSetCanWriteToo(String agent, String pod, Long fsGroup, long user) {
+        PodSpec made = pod(cluster(STORAGE + "agent: {securityContext: " + agent + "},", KEY, pod));
 
-        assertThat(agent(pod(cluster(STORAGE, KEY, "{runAsNonRoot: true}").with(root))))
-                .isEqualTo(agent(root.get().getSpec().getTemplate().getSpec()));
-        SecurityContext hardened =
-                agent(pod(cluster(STORAGE, KEY, "{fsGroup: 7}").with(root)));
-        assertThat(hardened.getRunAsUser()).isEqualTo(AgentIds.IMAGE);
-        assertThat(hardened.getCapabilities().getAdd()).isEmpty();
+        assertThat(fsGroup(made)).isEqualTo(fsGroup);
+        assertThat(agent(made).getRunAsUser()).isEqualTo(user);
+    }
+
+    @Test
+    void aReleaseGetsWhatANewClusterWithItsManifestGets() {
+        List<ClusterModel> releases = List.of(
+                cluster(STORAGE, "emptyDir: {}", "{}"),
+                cluster(STORAGE, KEY, "{}"),
+                cluster(STORAGE, KEY, "{runAsNonRoot: true}"),
+                cluster(STORAGE, KEY, "{fsGroup: 7}"),
+                cluster(STORAGE + CLAIMS, "emptyDir: {}", "{}"),
+                cluster(STORAGE + CLAIMS, "emptyDir: {}", "{runAsNonRoot: true}"));
+
+        for (ClusterModel earlier : releases) {
+            assertThat(releases)
+                    .allSatisfy(later -> assertThat(pod(later.with(Optional.of(running(earlier)))))
+                            .isEqualTo(pod(later)));
+        }
+    }
+
+    @Test
+    void anUpgradeOfTheOperatorLeavesARootAgentUntilTheNextRelease() {
+        ClusterModel model = cluster(STORAGE, NFS, "{}");
+        StatefulSet stored = running(cluster(STORAGE, KEY, "{}"));
+        stored.getSpec().getTemplate().setMetadata(PodTemplate.metadata(model));
+
+        PodSpec upgraded = pod(model.with(Optional.of(stored)));
+        PodSpec released = pod(model.withAgentImage("next").with(Optional.of(stored)));
+
+        assertThat(fsGroup(upgraded)).isNull();
+        assertThat(agent(upgraded))
+                .isEqualTo(agent(stored.getSpec().getTemplate().getSpec()));
+        assertThat(agent(released)).isEqualTo(agent(pod(model)));
     }
 
     @Test
@@ -73,6 +116,8 @@ class VolumeAccessTest {
                 new PodBuilder().withNewMetadata().endMetadata().withSpec(pod).build();
 
         assertThat(pod(model.with(Optional.of(earlier)))).isEqualTo(pod);
+        assertThat(fsGroup(pod(model.withAgentImage("next").with(Optional.of(earlier)))))
+                .isEqualTo(10_001);
         assertThat(pod(OrphanedPods.asWorkloadOf(model, List.of(orphan)))).isEqualTo(pod);
     }
 
