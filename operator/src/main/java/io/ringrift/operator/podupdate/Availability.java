@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Tells which members have come back for good: their new pod has stayed ready, and its agent answers. */
+/** Tells which members have come back for good: their new pod has stayed ready, and its agent answers and can write. */
 record Availability(RollView view, Instant now) {
     boolean isAvailable(String member) {
         return view.isReady(member) && unsettled(member).isEmpty();
@@ -38,6 +38,10 @@ record Availability(RollView view, Instant now) {
         }
         if (pod.outdated()) {
             return Optional.empty();
+        }
+        // Once no pod is left to be replaced, nothing is gained by holding up drains and scale-ins.
+        if (pod.cannotWrite() && !view.outdated().isEmpty()) {
+            return waitFor("the agent of " + member + " cannot write to its volume; see the condition DataDurable");
         }
         if (pod.readySince().isEmpty()) {
             return waitFor(member + " is not ready with the new template");

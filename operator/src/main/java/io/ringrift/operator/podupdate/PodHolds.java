@@ -107,7 +107,7 @@ public final class PodHolds {
         }
         // What was acknowledged has to lie on a majority without this one's disk.
         boolean enough = Majorities.canSpareOne(view.electors().size(), lacking.size());
-        if (enough || (pod.down() && view.durable())) {
+        if (enough || ((pod.down() || pod.cannotWrite()) && view.durable())) {
             return Optional.empty();
         }
         return lacking.stream().anyMatch(view::isCutOff)
@@ -153,7 +153,7 @@ public final class PodHolds {
     /** Counts in an election, whether or not the workload beside it is ready. */
     static boolean works(RollView view, String elector) {
         return answers(view, elector)
-                && !view.isCutOff(elector)
+                && view.canVote(view.pods().get(elector))
                 && (!view.raft()
                         || view.standings()
                                 .map(known -> known.caughtUp(elector))

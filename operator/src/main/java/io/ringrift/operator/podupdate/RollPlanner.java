@@ -68,7 +68,7 @@ public final class RollPlanner {
                 .filter(pod -> !pod.leaving() && view.heldByDeadNode(pod).isEmpty())
                 .sorted(Comparator.comparing(view::holdsOnlyCopy)
                         // No other voter could go before it.
-                        .thenComparing(pod -> !view.isCutOff(pod.name()))
+                        .thenComparing(view::canVote)
                         .thenComparing(pod -> rank(view, pod))
                         .thenComparing(order(view)))
                 .toList();

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param answers its agent answers the operator
  * @param everReady it is ready, or was
  * @param agentRan its agent has run, so that there may be something on its disk
+ * @param cannotWrite its agent says that it cannot write to its volume, so it has no part in elections
  */
 @RecordBuilder
 public record RollPod(
@@ -31,19 +34,24 @@ public record RollPod(
         Optional<Instant> readySince,
         boolean answers,
         boolean everReady,
-        boolean agentRan)
+        boolean agentRan,
+        boolean cannotWrite)
         implements RollPodBuilder.With {
 
     /** Annotations of a pod that tell what it was made from: ours, and that of {@code kubectl rollout restart}. */
     private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
 
-    /** @param template annotations of the workload's template as it is stored now */
+    /**
+     * @param template annotations of the workload's template as it is stored now
+     * @param report empty if its agent does not answer
+     */
     static RollPod of(
             Pod pod,
             Map<String, String> template,
             TemplateAdditions additions,
             RingRiftClusterSpec spec,
-            boolean answers) {
+            Optional<AgentReport> report) {
+        boolean answers = report.isPresent();
         Map<String, String> annotations = orEmpty(pod.getMetadata().getAnnotations());
         PodObservation seen = PodObservation.of(pod, spec, answers);
         return new RollPod(
@@ -58,7 +66,8 @@ public record RollPod(
                 seen.ready() ? seen.startedSince().or(() -> readySince(pod)) : Optional.empty(),
                 answers,
                 seen.everReady(),
-                seen.agentRan());
+                seen.agentRan(),
+                report.map(AgentReport::dataDirectory).equals(Optional.of(DataDirectory.UNWRITABLE)));
     }
 
     /** It never took part in anything, so nothing is lost with it. */

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.VolumeRestore;
+import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
@@ -109,7 +110,7 @@ public record RollView(
                 .filter(pod -> model.members().contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
                         pod.getMetadata().getName(),
-                        RollPod.of(pod, template, additions, model.spec(), answers(pod, seen))));
+                        RollPod.of(pod, template, additions, model.spec(), report(pod, seen))));
         return new RollView(
                 model.members(),
                 pods,
@@ -142,11 +143,11 @@ public record RollView(
     }
 
     /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */
-    private static boolean answers(Pod pod, ClusterObservation seen) {
+    private static Optional<AgentReport> report(Pod pod, ClusterObservation seen) {
         String name = pod.getMetadata().getName();
-        return seen.report(name).isPresent()
-                && seen.pods().containsKey(name)
-                && seen.pods().get(name).uid().equals(pod.getMetadata().getUid());
+        return seen.report(name)
+                .filter(_ -> seen.pods().containsKey(name)
+                        && seen.pods().get(name).uid().equals(pod.getMetadata().getUid()));
     }
 
     /** The same once the voters have answered. */
@@ -223,6 +224,11 @@ public record RollView(
     /** Whether that voter counts for nothing in an election, because Raft's port is blocked. */
     boolean isCutOff(String member) {
         return raft && !broken.isEmpty() && broken.cutOff(leader).contains(member);
+    }
+
+    /** Whether that member can have a part in an election, as far as its disk and Raft's port decide. */
+    boolean canVote(RollPod pod) {
+        return !pod.cannotWrite() && !isCutOff(pod.name());
     }
 
     List<RollPod> outdated() {

@@ -115,7 +115,8 @@ final class SimulatedWorkers {
                     readyAt.filter(any -> ready),
                     ready,
                     ready,
-                    true);
+                    true,
+                    false);
         }
     }
 

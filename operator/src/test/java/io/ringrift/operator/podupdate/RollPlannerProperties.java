@@ -47,7 +47,7 @@ class RollPlannerProperties {
 
         void put(String member, boolean outdated, boolean ready, boolean answers) {
             Optional<Instant> since = ready ? Optional.of(Instant.EPOCH) : Optional.empty();
-            pods.put(member, new RollPod(member, "uid", outdated, false, since, answers, true, true));
+            pods.put(member, new RollPod(member, "uid", outdated, false, since, answers, true, true, false));
         }
 
         boolean works(String elector) {

@@ -68,7 +68,7 @@ class RollPlannerTest {
 
     @Test
     void whoIsNotReadyAnyhowGoesBeforeEverybody() {
-        pods.put("demo-0", new RollPod("demo-0", "uid", true, false, Optional.empty(), true, true, true));
+        pods.put("demo-0", new RollPod("demo-0", "uid", true, false, Optional.empty(), true, true, true, false));
         assertThat(evicted()).isEqualTo("demo-0");
     }
 
@@ -77,27 +77,46 @@ class RollPlannerTest {
         pods.remove("demo-3");
         assertThat(reason()).isEqualTo("demo-3 has no pod yet");
 
-        pods.put("demo-3", new RollPod("demo-3", "uid", true, true, Optional.empty(), true, true, true));
+        pods.put("demo-3", new RollPod("demo-3", "uid", true, true, Optional.empty(), true, true, true, false));
         assertThat(reason()).isEqualTo("demo-3 is terminating");
 
-        pods.put("demo-3", new RollPod("demo-3", "uid", false, false, Optional.empty(), true, true, true));
+        pods.put("demo-3", new RollPod("demo-3", "uid", false, false, Optional.empty(), true, true, true, false));
         assertThat(reason()).isEqualTo("demo-3 is not ready with the new template");
 
-        pods.put("demo-3", new RollPod("demo-3", "uid", false, false, Optional.of(LONG_AGO), false, true, true));
+        pods.put("demo-3", new RollPod("demo-3", "uid", false, false, Optional.of(LONG_AGO), false, true, true, false));
         assertThat(reason()).isEqualTo("the agent of demo-3 does not answer");
+    }
+
+    @Test
+    void aRollStopsAtAnAgentThatCannotWriteToItsVolume() {
+        fresh("demo-3");
+        pods.put("demo-3", pods.get("demo-3").withCannotWrite(true));
+
+        assertThat(reason()).startsWith("the agent of demo-3 cannot write to its volume");
+    }
+
+    @Test
+    void theCorrectionReachesAgentsThatCannotWriteFirstAndEvenWithoutAMajority() {
+        pods.put("demo-0", pods.get("demo-0").withCannotWrite(true));
+        assertThat(evicted()).isEqualTo("demo-0");
+
+        durable = true;
+        pods.put("demo-2", pods.get("demo-2").withCannotWrite(true));
+        assertThat(evicted()).isEqualTo("demo-2");
     }
 
     @Test
     void aNewPodHasToStayReady() {
         pods.put(
                 "demo-3",
-                new RollPod("demo-3", "uid", false, false, Optional.of(NOW.minusSeconds(4)), true, true, true));
+                new RollPod("demo-3", "uid", false, false, Optional.of(NOW.minusSeconds(4)), true, true, true, false));
         assertThat(next())
                 .isEqualTo(new RollStep.Wait("waiting for demo-3 to stay ready", Optional.of(Duration.ofSeconds(6))));
 
         pods.put(
                 "demo-3",
-                new RollPod("demo-3", "uid", false, false, Optional.of(NOW.plusSeconds(3600)), true, true, true));
+                new RollPod(
+                        "demo-3", "uid", false, false, Optional.of(NOW.plusSeconds(3600)), true, true, true, false));
         assertThat(((RollStep.Wait) next()).recheck())
                 .as("a clock that is ahead")
                 .contains(Duration.ofSeconds(10));
@@ -106,7 +125,7 @@ class RollPlannerTest {
     @Test
     void aPodThatANewerEditFindsBrokenIsTheFirstToFollowIt() {
         fresh("demo-3");
-        pods.put("demo-2", new RollPod("demo-2", "uid", true, false, Optional.empty(), false, true, true));
+        pods.put("demo-2", new RollPod("demo-2", "uid", true, false, Optional.empty(), false, true, true, false));
         assertThat(evicted()).isEqualTo("demo-2");
     }
 
@@ -161,7 +180,8 @@ class RollPlannerTest {
         electors = Set.copyOf(members);
         List.of("demo-0", "demo-1")
                 .forEach(member -> pods.put(
-                        member, new RollPod(member, "uid", true, false, Optional.of(LONG_AGO), false, true, true)));
+                        member,
+                        new RollPod(member, "uid", true, false, Optional.of(LONG_AGO), false, true, true, false)));
         assertThat(reason()).startsWith("demo-3 cannot be evicted while demo-0, demo-1 do not answer");
     }
 
@@ -224,7 +244,7 @@ class RollPlannerTest {
     void podsThatNeverBeganAllGoAtOnceWhateverElseIsGoingOn() {
         List.of("demo-1", "demo-3")
                 .forEach(member -> pods.put(
-                        member, new RollPod(member, "uid", true, false, Optional.empty(), false, false, false)));
+                        member, new RollPod(member, "uid", true, false, Optional.empty(), false, false, false, false)));
         pods.remove("demo-0");
         held = Optional.of("waiting for the stage change to finish");
         assertThat(evicted()).isEqualTo("demo-1, demo-3");
@@ -239,7 +259,7 @@ class RollPlannerTest {
     @Test
     void whereNoPodWasEverReadyAllFollowTheCorrectionAtOnceUnlessSomethingWasAgreedOn() {
         members.forEach(member ->
-                pods.put(member, new RollPod(member, "uid", true, false, Optional.empty(), true, false, true)));
+                pods.put(member, new RollPod(member, "uid", true, false, Optional.empty(), true, false, true, false)));
         assertThat(evicted()).as("Raft's log lies in emptyDirs").isEqualTo("demo-3");
         led = false;
         assertThat(evicted()).isEqualTo("demo-0, demo-1, demo-2, demo-3");
@@ -395,14 +415,14 @@ class RollPlannerTest {
     }
 
     private void old(String member) {
-        pods.put(member, new RollPod(member, "uid", true, false, Optional.of(LONG_AGO), true, true, true));
+        pods.put(member, new RollPod(member, "uid", true, false, Optional.of(LONG_AGO), true, true, true, false));
     }
 
     private void fresh(String member) {
-        pods.put(member, new RollPod(member, "uid", false, false, Optional.of(LONG_AGO), true, true, true));
+        pods.put(member, new RollPod(member, "uid", false, false, Optional.of(LONG_AGO), true, true, true, false));
     }
 
     private void down(String member) {
-        pods.put(member, new RollPod(member, "uid", true, false, Optional.empty(), false, true, true));
+        pods.put(member, new RollPod(member, "uid", true, false, Optional.empty(), false, true, true, false));
     }
 }

@@ -288,7 +288,7 @@ class PodRollerIT {
     }
 
     private static RollPod pod(String name) {
-        return new RollPod(name, name, true, false, Optional.of(Instant.EPOCH), true, true, true);
+        return new RollPod(name, name, true, false, Optional.of(Instant.EPOCH), true, true, true, false);
     }
 
     private static RollView view(int stage, Stream<RollPod> pods) {
