@@ -213,7 +213,7 @@ class Internal(ApiError, code="INTERNAL"):
 
 
 class NotReady(ApiError, code="NOT_READY"):
-    """The agent has no view of its cluster yet."""
+    """The agent has no view of its cluster yet, or the replicated state is lost."""
 
 
 class Overloaded(ApiError, code="OVERLOADED"):

@@ -109,6 +109,18 @@ class ReleaseHealthIT {
 
     @Tag("long")
     @Test
+    void aLostStateFailsNoReleaseButIsNotHealthy() throws IOException {
+        install(RAFT);
+        cluster.nodes.agents().forEach(agent -> agent.holdState("1-0000000a"));
+        cluster.awaitStatus("the state", RingRiftClusterStatus::holdsState);
+
+        cluster.nodes.agents().forEach(agent -> agent.nameGroup("1-0000000b"));
+
+        tools.awaitColumn("DataLoss").expect("and a leader leads");
+    }
+
+    @Tag("long")
+    @Test
     void aResourceWaitsForItsOperator() throws IOException {
         String unwatched = api.newNamespace();
         new ToolVerdicts(api, unwatched, "RingRiftCluster", "alone", scratch)

@@ -97,7 +97,11 @@ class LossGateIT {
                         client.get("/locks/l"),
                         client.post("/locks/l/acquire", "{\"owner\": \"a\", \"wait_seconds\": 20}"),
                         client.get("/raft/backup")))
-                .allSatisfy(answer -> assertThat(answer.expect(503).getString("error"))
-                        .contains("was lost", "Restore a backup", "acknowledge the loss"));
+                .allSatisfy(answer -> {
+                    assertThat(answer.expect(503).getString("code")).isEqualTo("NOT_READY");
+                    assertThat(answer.expect(503).getString("error"))
+                            .contains("was lost", "Restore a backup", "acknowledge the loss")
+                            .doesNotContain("try again");
+                });
     }
 }

@@ -49,6 +49,12 @@ public final class Tutorial {
         return String.join("", printed);
     }
 
+    /** Runs commands as a reader of the manual would, and returns their output. */
+    public static String run(String commands, Path kubeconfig, Path scratch) throws IOException, InterruptedException {
+        return run(List.of(new Step(commands, Optional.empty())), kubeconfig, scratch)
+                .getFirst();
+    }
+
     private static void compare(List<Step> steps, List<String> printed) {
         SoftAssertions softly = new SoftAssertions();
         for (int i = 0; i < steps.size(); i++) {

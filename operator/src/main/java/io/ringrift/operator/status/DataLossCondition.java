@@ -1,11 +1,9 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
-import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -131,43 +129,8 @@ final class DataLossCondition {
         return Optional.ofNullable(state).map(ReplicatedStateStatus::lost);
     }
 
-    private static String successor(BackupSpec spec, BackupStatus backup, ReplicatedStateStatus state) {
-        boolean restored = backup != null
-                && backup.lastRestore() != null
-                && Instant.parse(backup.lastRestore())
-                        .isAfter(Instant.parse(state.lost().since()));
-        if (restored) {
-            return "spec.backup.restore has replaced it. " + backup.lastRestoreResult()
-                    + " Repeat any later changes from your own records.";
-        }
-        if (ReplicatedStateStatus.isHeld(state)) {
-            return "a restored or new state is in use. Repeat the missing changes from your own records.";
-        }
-        return "the agents answer requests on keys, work and locks with 503. "
-                + (spec != null && spec.restore() == RestorePolicy.IF_EMPTY
-                        ? "spec.backup.restore brings back the newest backup; see the condition BackedUp."
-                        : "Restore a backup, or acknowledge the loss to continue with an empty state.");
-    }
-
     private static Optional<String> describe(
             RingRiftCluster cluster, BackupStatus backup, ReplicatedStateStatus state) {
-        return lostState(state).map(lost -> {
-            String group = lost.group() == null ? "" : " of Raft group " + lost.group();
-            String what = lost.partial()
-                    ? "The replicated state went back in time: at " + lost.since()
-                            + " Raft's log lacked entries that it had committed, so the voters' disks are earlier"
-                            + " copies. Later changes of keys and work are lost. Restore a newer backup, or repeat"
-                            + " them from your own records."
-                    : "The replicated state" + group + " is lost, because no disk had a copy at " + lost.since() + ": "
-                            + successor(cluster.getSpec().backup(), backup, state);
-            return what + " This is shown until you acknowledge it: " + acknowledgement(cluster, lost);
-        });
-    }
-
-    private static String acknowledgement(RingRiftCluster cluster, LostState lost) {
-        return "kubectl annotate --field-manager=on-call --overwrite rrc -n "
-                + cluster.getMetadata().getNamespace() + " "
-                + cluster.getMetadata().getName() + " "
-                + RingRiftCluster.LOSS_ACKNOWLEDGED + "=" + lost.since();
+        return lostState(state).map(_ -> new LossAdvice(cluster, backup, state).message());
     }
 }

@@ -20,18 +20,35 @@ class BackupConditionTest {
 
     @Test
     void theStatusThatFirstShowsARestoreNoLongerAdvisesOne() {
-        assertThat(dataLoss("IfEmpty", "2026-01-02T12:00:09Z")).contains(RESULT).doesNotContain("Restore a backup");
+        assertThat(dataLoss("IfEmpty", "2026-01-02T12:00:09Z")).contains(RESULT).doesNotContain("kubectl patch");
     }
 
     @Test
     void aRestoreFromBeforeTheLossIsNotTakenForItsRepair() {
         assertThat(dataLoss("IfEmpty", "2026-01-02T11:00:00Z"))
                 .contains("see the condition BackedUp")
-                .doesNotContain(RESULT, "Restore a backup");
-        assertThat(dataLoss("Never", "2026-01-02T11:00:00Z")).contains("Restore a backup");
+                .doesNotContain(RESULT, "kubectl patch");
+        assertThat(dataLoss("Never", "2026-01-02T11:00:00Z")).contains("kubectl patch");
+    }
+
+    @Test
+    void theNewestBackupAndItsRestoreComeBeforeTheCommandThatGivesTheDataUp() {
+        assertThat(dataLoss("Never", null, "2026-01-02T11:00:04Z"))
+                .containsSubsequence(
+                        "The newest backup is of 2026-01-02T11:00:04Z, on claim b",
+                        "kubectl patch",
+                        "{\"spec\":{\"backup\":{\"restore\":\"IfEmpty\"}}}",
+                        "gives the data up",
+                        "kubectl annotate");
+        assertThat(dataLoss("Never", null, null))
+                .containsSubsequence("If claim b holds a backup", "kubectl patch", "kubectl annotate");
     }
 
     private static String dataLoss(String policy, String lastRestore) {
+        return dataLoss(policy, lastRestore, null);
+    }
+
+    private static String dataLoss(String policy, String lastRestore, String lastSuccess) {
         RingRiftCluster cluster =
                 Clusters.cluster("{stage: 4, backup: {schedule: '0 3 * * *', claimName: b, restore: " + policy + "}}");
         cluster.getMetadata().setGeneration(1L);
@@ -41,7 +58,11 @@ class BackupConditionTest {
                 .withConditions(DataLossCondition.withLostState(cluster, state, LOST));
         cluster.setStatus(status);
         var report = new BackupReport(
-                new BackupStatus("b", null, lastRestore, RESULT), Optional.empty(), "NoBackupYet", "x", Duration.ZERO);
+                new BackupStatus("b", lastSuccess, lastRestore, RESULT),
+                Optional.empty(),
+                "NoBackupYet",
+                "x",
+                Duration.ZERO);
 
         return BackupCondition.addTo(status, Optional.of(report), cluster, LOST.plusSeconds(10)).conditions().stream()
                 .filter(condition -> condition.getType().equals(DataLossCondition.TYPE))

@@ -94,7 +94,7 @@ public final class FakeQueue {
         if (mode == Mode.NO_QUORUM) {
             FakeAnswers.error(request, 503, "NO_QUORUM");
         } else if (mode == Mode.LOST && path[1].equals("work")) {
-            FakeAnswers.error(request, 503, "OVERLOADED");
+            FakeAnswers.error(request, 503, "NOT_READY");
         } else if (request.path().equals("/work/stats")) {
             FakeAnswers.ok(request, stats());
         } else if (request.path().endsWith("/evicted")) {

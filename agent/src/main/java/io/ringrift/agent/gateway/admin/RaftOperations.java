@@ -134,7 +134,7 @@ public final class RaftOperations implements RaftApi {
         Optional<String> lost = new LossGate(view, log).problem();
         if (lost.isPresent()) {
             // An empty backup could replace a good one.
-            return Future.failedFuture(new ApiException(ErrorCode.OVERLOADED, lost.get()));
+            return Future.failedFuture(LossGate.error(lost.get()));
         }
         return vertx.executeBlocking(() -> log.readLocal(ReplicatedState::backup))
                 .<StreamedBody>map(backup -> () -> vertx.executeBlocking(() -> Buffer.buffer(backup.next())))
