@@ -872,7 +872,7 @@ spec:
                     description: "Lets the operator write a NetworkPolicy for the\
                       \ agents' ports. It does so only if another NetworkPolicy isolates\
                       \ the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption\
-                      \ is false. With workloadRef, only pools get one."
+                      \ is false. Adopted pods get one only if another isolates them."
                     type: "boolean"
                   openWorkloadPorts:
                     description: "Whether the NetworkPolicy opens the workload's ports\

@@ -114,6 +114,34 @@ class NetworkPoliciesIT {
         }
     }
 
+    @Test
+    void adoptedPodsGetAPolicyOnlyWhileTheyAreIsolatedAndItOpensNothingOfTheirOwners() {
+        var adopted = Map.of(Labels.CLUSTER, "demo", "app", "web");
+        api.client().resource("""
+                apiVersion: apps/v1
+                kind: StatefulSet
+                metadata: {name: demo, namespace: %s, annotations: {ringrift.io/inject: demo}}
+                spec:
+                  replicas: 2
+                  selector: {matchLabels: {app: web}}
+                  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: w, image: w}]}}
+                """.formatted(namespace)).create();
+        policy("demo", "podSelector: {matchLabels: {app: web}}, ingress: [{ports: [{port: 8080}]}]");
+        try (var _ = RunningOperator.withChartRights(api, namespace)) {
+            cluster.create("{stage: 0, workloadRef: {name: demo}, security: {httpFrom: [], openWorkloadPorts: true}}");
+
+            awaitOurPolicies("demo.agents");
+            assertOurOwnPodsReach(adopted);
+            assertThat(List.of(cluster.port, 4321, 9100)).noneMatch(port -> admits(adopted, port, "other", Map.of()));
+            cluster.awaitCondition("ObjectsApplied", "True");
+            awaitNoWarning();
+
+            policies().withName("demo").delete();
+            awaitOurPolicies();
+            cluster.awaitMessage("PortsExposed", "do not protect");
+        }
+    }
+
     private void assertOurOwnPodsReach(Map<String, String> pod) {
         assertThat(List.of(MEMBER, WORKER, Map.of(Labels.BACKUPS_OF, "demo")))
                 .allMatch(from -> admits(pod, cluster.port, namespace, from));

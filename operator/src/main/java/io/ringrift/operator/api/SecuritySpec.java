@@ -39,7 +39,7 @@ public record SecuritySpec(
         @JsonPropertyDescription(
                 "Lets the operator write a NetworkPolicy for the agents' ports. It does so only if another"
                         + " NetworkPolicy isolates the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption is false."
-                        + " With workloadRef, only pools get one.")
+                        + " Adopted pods get one only if another isolates them.")
         @Default("true")
         Boolean networkPolicy,
 

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpecBuilder;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +28,6 @@ import java.util.Set;
  * replicas of the whole StatefulSet, whatever the budget selects, and with more replicas than voters allows none ever.
  */
 public final class DesiredPodDisruptionBudget {
-
-    /** Kubernetes puts it on every pod of a StatefulSet: the only label that tells members apart. */
-    static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
     private static final String UNREADY_MAY_GO = "AlwaysAllow";
 
@@ -115,7 +113,7 @@ public final class DesiredPodDisruptionBudget {
     }
 
     private static LabelSelector byName(LabelSelector among, String operator, Collection<String> pods) {
-        return byLabel(among, POD_NAME, operator, pods);
+        return byLabel(among, Labels.POD_NAME, operator, pods);
     }
 
     private static LabelSelector byLabel(LabelSelector among, String key, String operator, Collection<String> pods) {

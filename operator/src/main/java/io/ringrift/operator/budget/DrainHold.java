@@ -3,6 +3,7 @@ package io.ringrift.operator.budget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +31,7 @@ public record DrainHold(Set<String> busy, List<String> due) {
         return Optional.of(new PodDisruptionBudgetBuilder()
                 .withMetadata(model.metadata(model.name()))
                 .withSpec(DesiredPodDisruptionBudget.keepingAll(
-                        model.selector(),
-                        DesiredPodDisruptionBudget.POD_NAME,
-                        majority.isPresent() ? kept(electorate) : busy))
+                        model.selector(), Labels.POD_NAME, majority.isPresent() ? kept(electorate) : busy))
                 .build());
     }
 

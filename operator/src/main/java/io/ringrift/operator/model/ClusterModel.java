@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param state what is remembered of the replicated state; null: nothing
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
  * @param policies the NetworkPolicies in the namespace that the operator did not write
+ * @param adoptedLabels by name, the labels that the pods of an adopted StatefulSet have or will get
  * @param stopped no member is to have a pod
  * @param local the agents are processes with directories of their own, and no pods
  */
@@ -54,6 +55,7 @@ public record ClusterModel(
         ReplicatedStateStatus state,
         String limitedTokens,
         List<NetworkPolicy> policies,
+        Map<String, Map<String, String>> adoptedLabels,
         boolean stopped,
         boolean local)
         implements ClusterModelBuilder.With {
@@ -98,6 +100,7 @@ public record ClusterModel(
                 cluster.knownStatus().replicatedState(),
                 "",
                 List.of(),
+                Map.of(),
                 false,
                 false);
     }

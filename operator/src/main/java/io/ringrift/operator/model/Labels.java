@@ -56,6 +56,9 @@ public final class Labels {
     /** The recommended label for the name of an application's instance. */
     public static final String INSTANCE = "app.kubernetes.io/instance";
 
+    /** The StatefulSet's controller puts it on each pod. */
+    public static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
+
     private Labels() {}
 
     /** The cluster that an object, or a pod template, is labelled for. */

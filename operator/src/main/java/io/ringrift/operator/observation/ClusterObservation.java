@@ -2,6 +2,7 @@ package io.ringrift.operator.observation;
 
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.observation.AgentReply.Reported;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -267,6 +268,21 @@ public record ClusterObservation(
                         .filter(AgentReport::isAlone)
                         .map(AgentReport::nodeId)
                         .toList();
+    }
+
+    /**
+     * When the last of the agents started that are not ready, if several have run and none is known to hear another. An
+     * agent is not ready until it has heard a peer, and this shows even if it cannot answer the operator.
+     */
+    public Optional<Instant> unjoinedSince() {
+        List<PodObservation> started = members.stream()
+                .map(pods::get)
+                .filter(pod -> pod != null && pod.agentRan())
+                .toList();
+        if (started.size() < 2 || !reports().stream().allMatch(AgentReport::isAlone)) {
+            return Optional.empty();
+        }
+        return started.stream().flatMap(pod -> pod.unreadyAgentStart().stream()).max(Instant::compareTo);
     }
 
     /** Raft groups whose replicated state went with all disks, as agents say that wait for somebody to note it. */

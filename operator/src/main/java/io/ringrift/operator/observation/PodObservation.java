@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param leads it carries the leader's label
  * @param touched the configuration generation that it was touched for last
  * @param agentRan its agent has run, so that there may be something on its disk
+ * @param unreadyAgentStart when its agent began to run, by its node's clock; empty unless that runs and is not ready
  * @param everReady it is ready, or was
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
  * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
@@ -59,6 +60,7 @@ public record PodObservation(
         boolean leads,
         OptionalLong touched,
         boolean agentRan,
+        Optional<Instant> unreadyAgentStart,
         boolean everReady,
         Optional<String> trouble,
         Optional<String> waitsFor,
@@ -103,6 +105,7 @@ public record PodObservation(
                 Labels.ROLE_LEADER.equals(labels.get(Labels.ROLE)),
                 generation(annotations.get(TOUCH_ANNOTATION)),
                 agentRan(pod),
+                leaving || agentIsReady(pod) ? Optional.empty() : agentStart(pod),
                 wasReady(pod),
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
@@ -185,6 +188,12 @@ public record PodObservation(
                 .map(ContainerState::getRunning)
                 .map(ContainerStateRunning::getStartedAt)
                 .map(Instant::parse);
+    }
+
+    private static boolean agentIsReady(Pod pod) {
+        return PodTrouble.containers(pod)
+                .anyMatch(container ->
+                        PodAgent.CONTAINER.equals(container.getName()) && Boolean.TRUE.equals(container.getReady()));
     }
 
     /** A pod of which the kubelet has told nothing yet has run nothing. */

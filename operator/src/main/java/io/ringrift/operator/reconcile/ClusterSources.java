@@ -29,6 +29,7 @@ import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.storage.io.DeletedClaims;
 import io.ringrift.operator.workload.PodIsolation;
 import io.ringrift.operator.workload.TemplateAdditions;
+import io.ringrift.operator.workload.VolumeModes;
 import io.ringrift.operator.workload.io.StoredPolicies;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,8 +181,12 @@ final class ClusterSources {
                 packed(Pod.class, context, ClusterSources::withoutTemplate)
                         .withLabelSelector(Labels.CLUSTER)
                         .withSecondaryToPrimaryMapper(ClusterSources::cluster)
+                        // A label can move an adopted pod into or out of its owner's NetworkPolicy.
                         .withOnUpdateFilter(
-                                (now, before) -> !PodObservation.of(now).equals(PodObservation.of(before)))
+                                (now, before) -> !PodObservation.of(now).equals(PodObservation.of(before))
+                                        || !now.getMetadata()
+                                                .getLabels()
+                                                .equals(before.getMetadata().getLabels()))
                         .withNamespacesInheritedFromController()
                         .build(),
                 context) {
@@ -204,7 +209,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node, data volumes, security contexts, restart policies, the agent's image, ports, resources and identity, and compared variables stay. */
+    /** Of a pod's spec only the node, data volumes and private files, security contexts, restart policies, the agent's image, ports, resources and identity, and compared variables stay. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -231,8 +236,9 @@ final class ClusterSources {
                 })
                 .toList());
         spec.setVolumes(pod.getSpec().getVolumes().stream()
-                .filter(volume ->
-                        volume.getPersistentVolumeClaim() != null || PodAgent.DATA_VOLUME.equals(volume.getName()))
+                .filter(volume -> volume.getPersistentVolumeClaim() != null
+                        || PodAgent.DATA_VOLUME.equals(volume.getName())
+                        || VolumeModes.changeOn(volume))
                 .toList());
         Pod kept = new Pod();
         kept.setMetadata(pod.getMetadata());

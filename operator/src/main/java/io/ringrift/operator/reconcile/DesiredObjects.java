@@ -76,7 +76,7 @@ public record DesiredObjects(
                         () -> unwanted.add(new NetworkPolicyBuilder()
                                 .withNewMetadata()
                                 .withNamespace(model.namespace())
-                                .withName(model.name())
+                                .withName(DesiredNetworkPolicy.name(model))
                                 .endMetadata()
                                 .build()));
         boolean ours = model.spec().workloadRef() == null;

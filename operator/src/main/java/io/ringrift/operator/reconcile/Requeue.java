@@ -147,7 +147,8 @@ final class Requeue {
             return Optional.of(seen.troubles().isEmpty() ? FOR_PODS : FOR_OBSTACLES);
         }
         // An isolated agent reports nothing new, so only time tells that it is not about to join.
-        return seen.readyPods() < seen.podCount() && !seen.isolated().isEmpty()
+        return seen.readyPods() < seen.podCount()
+                        && (!seen.isolated().isEmpty() || seen.unjoinedSince().isPresent())
                 ? Optional.of(FOR_OBSTACLES)
                 : Optional.empty();
     }

@@ -127,6 +127,7 @@ final class ClusterConditions {
                                 + LostVolume.advice(facts.cluster(), seen, raftDecides())
                                         .map(advice -> " " + advice)
                                         .orElse(""))));
+        Isolation.lasting(facts).ifPresent(words -> troubles.add(new Reason(Isolation.REASON, words)));
         List<String> failed = inState("FAILED");
         if (!failed.isEmpty()) {
             troubles.add(new Reason(

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Ownership;
 import io.ringrift.operator.model.Revisions;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ public final class MissingPods {
                 .withAnnotations(template.getMetadata().getAnnotations())
                 .withFinalizers(template.getMetadata().getFinalizers())
                 .withLabels(template.getMetadata().getLabels())
-                .addToLabels("statefulset.kubernetes.io/pod-name", member)
+                .addToLabels(Labels.POD_NAME, member)
                 .addToLabels("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
                 .addToLabels("controller-revision-hash", workload.getStatus().getUpdateRevision())
                 .withOwnerReferences(new OwnerReferenceBuilder()

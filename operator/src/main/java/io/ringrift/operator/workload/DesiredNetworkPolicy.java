@@ -1,6 +1,8 @@
 package io.ringrift.operator.workload;
 
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -48,16 +50,34 @@ public final class DesiredNetworkPolicy {
 
     /** The members' policy; empty if they need none. */
     public static Optional<NetworkPolicy> of(ClusterModel model) {
-        return ofMembers(model, model.metadata(model.name()), List.of(model.selector()));
+        return model.spec().workloadRef() != null
+                ? ofAdopted(model)
+                : ofMembers(model, model.metadata(name(model)), List.of(model.selector()));
+    }
+
+    /** The name of the members' policy. The owner of an adopted StatefulSet may have one with the cluster's name. */
+    public static String name(ClusterModel model) {
+        return model.spec().workloadRef() != null ? model.name() + ".agents" : model.name();
     }
 
     /** A policy that lets these peers reach the members' gossip and Raft; empty if the members need none. */
     public static Optional<NetworkPolicy> ofMembers(
             ClusterModel model, ObjectMeta metadata, List<Map<String, String>> peers) {
-        // A policy over pods of somebody else would open what their owner has closed.
+        // The policy of adopted pods admits the pools itself.
         return model.spec().workloadRef() != null
                 ? Optional.empty()
                 : of(model, metadata, model.selector(), peers, PodIsolation.ofMembers(model));
+    }
+
+    /** It opens none of the owner's ports, and leaves it to the owner who reaches the outside port. */
+    private static Optional<NetworkPolicy> ofAdopted(ClusterModel model) {
+        if (!model.spec().security().networkPolicy()) {
+            return Optional.empty();
+        }
+        List<NetworkPolicyIngressRule> rules = List.of(
+                http(model, new PodIsolation(model.spec().security(), true)),
+                members(model, List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()))));
+        return AdoptedIsolation.selector(model).map(pods -> policy(model.metadata(name(model)), pods, rules));
     }
 
     /**
@@ -83,16 +103,19 @@ public final class DesiredNetworkPolicy {
         }
         rules.add(http(model, isolation));
         rules.add(members(model, peers));
-        return Optional.of(new NetworkPolicyBuilder()
+        return Optional.of(policy(
+                metadata, new LabelSelectorBuilder().withMatchLabels(pods).build(), rules));
+    }
+
+    private static NetworkPolicy policy(ObjectMeta metadata, LabelSelector pods, List<NetworkPolicyIngressRule> rules) {
+        return new NetworkPolicyBuilder()
                 .withMetadata(metadata)
                 .withNewSpec()
-                .withNewPodSelector()
-                .withMatchLabels(pods)
-                .endPodSelector()
+                .withPodSelector(pods)
                 .withPolicyTypes("Ingress")
                 .withIngress(rules)
                 .endSpec()
-                .build());
+                .build();
     }
 
     private static NetworkPolicyIngressRule workload(PortsSpec ports) {

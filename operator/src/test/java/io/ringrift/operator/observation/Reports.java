@@ -126,6 +126,7 @@ public final class Reports {
                 leads,
                 touched,
                 true,
+                Optional.empty(),
                 true,
                 Optional.empty(),
                 Optional.empty(),

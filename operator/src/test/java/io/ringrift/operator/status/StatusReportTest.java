@@ -733,6 +733,28 @@ class StatusReportTest {
     }
 
     @Test
+    void agentsThatStayUnreadyAndUnheardPointToAPolicy() {
+        PodObservation unready = waiting("""
+                spec: {nodeName: node}
+                status: {initContainerStatuses: [{name: ringrift-agent, ready: false, state: {running: {startedAt: '%s'}}}]}
+                """.formatted(NOW));
+        Map<String, PodObservation> pods = Map.of("demo-0", unready, "demo-1", unready);
+        var unheard = new ClusterObservation(VOTERS, pods, Map.of());
+        var joined = new ClusterObservation(
+                VOTERS, pods, Map.of("demo-0", new AgentReply.Reported(healthy("demo-0", 1, null, 0))));
+        var first = new ClusterObservation(VOTERS, Map.of("demo-0", unready), Map.of());
+        RingRiftCluster cluster = cluster("{stage: 0}", null);
+
+        assertThat(condition(report(cluster, unheard, LATER), "Degraded").getMessage())
+                .contains("NetworkPolicy", "likely cause", "TCP 8770 and 4321 and UDP 7947");
+        assertThat(List.of(
+                        report(cluster, unheard, NOW.plusSeconds(20)),
+                        report(cluster, joined, LATER),
+                        report(cluster, first, LATER)))
+                .noneMatch(status -> condition(status, "Degraded").getMessage().contains("NetworkPolicy"));
+    }
+
+    @Test
     void oneVoterThatHearsNoOtherPointsToDnsInsteadOfRaftsPort() {
         List<AgentReport> voters = Reports.blocked("0>2", "1>2").reports();
         var seen = three(voters.get(0), voters.get(1), voters.get(2).withView(Map.of("demo-2", "ALIVE")));
