@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,6 +43,8 @@ record Training(Path home, String name, Map<String, String> environment) {
         if (!Files.exists(cache)) {
             throw new IOException(name + " ended without writing " + cache);
         }
+        // The agent's umask shuts out other users, and the image runs as one.
+        Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
         List<String> strict = new ArrayList<>(arguments());
         strict.add(0, "-XX:AOTMode=on"); // a cache that does not fit is fatal, where the image only starts more slowly
         long start = System.nanoTime();

@@ -154,7 +154,7 @@ class UnnoticedRolloutIT {
 
     private static void assertQuietPods(RingRift ring, String leader) {
         for (String pod : ring.lives().keySet()) {
-            assertThat(log(ring, pod, "ringrift-agent")).as(pod).doesNotContain("WARN", "ERROR", "Picked up");
+            assertThat(log(ring, pod, "ringrift-agent")).as(pod).doesNotContain("WARN", "ERROR", "Picked up", "[aot]");
             if (!pod.equals(leader)) {
                 assertThat(log(ring, pod, "app")).as(pod).doesNotContain("started", "WARN");
             }
