@@ -14,6 +14,7 @@ import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
+import io.ringrift.agent.http.validation.UploadStream;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -69,7 +70,7 @@ final class RaftRoutes {
                         new Body.Upload(raft::uploadLimit),
                         new Query(Map.of("if_empty", oneOf("true", "false")), Map.of(), true),
                         request -> raft.restore(
-                                        ((Body.Parts) request.body()).queue(),
+                                        ((UploadStream) request.body())::read,
                                         "true".equals(request.query().get("if_empty")))
                                 .map(done -> Reply.ok(new JsonObject().put("restored", true)))),
                 new Route(

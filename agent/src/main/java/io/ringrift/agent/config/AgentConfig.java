@@ -165,7 +165,7 @@ public record AgentConfig(
 
     /** How long finished work items stay. */
     public record Keep(Duration completed, Duration failed) {
-        public static final Keep DEFAULT = new Keep(Duration.ofHours(24), Duration.ofDays(7));
+        public static final Keep DEFAULT = new Keep(Duration.ofDays(3), Duration.ofDays(7));
     }
 
     /**

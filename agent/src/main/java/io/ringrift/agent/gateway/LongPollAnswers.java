@@ -2,9 +2,10 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.gateway.waits.Feed;
 import io.ringrift.agent.gateway.waits.WaitList;
-import io.ringrift.agent.state.AnswerSize;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.finished.Prepared;
 import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import java.time.Duration;
@@ -56,12 +57,13 @@ final class LongPollAnswers {
 
     /** The result for a request that may get something now. A read gets its answer, which saves a round trip. */
     LongPollResult called(StateRequest request) {
-        if (request.command() instanceof Command.Read read
-                && readBytes < MAX_READ_BYTES
-                && AnswerSize.of(read, state) <= MAX_ANSWER_BYTES) {
-            byte[] answer = state.read(read, request.epoch(), stateMillis).encode();
-            readBytes += answer.length;
-            return new LongPollResult.Answered(answer);
+        if (request.command() instanceof Command.Read read && readBytes < MAX_READ_BYTES) {
+            Prepared<Answer> prepared = state.prepare(read, request.epoch(), stateMillis);
+            if (prepared.bytes() <= MAX_ANSWER_BYTES && !prepared.readsDisk()) {
+                byte[] answer = prepared.get().encode();
+                readBytes += answer.length;
+                return new LongPollResult.Answered(answer);
+            }
         }
         return new LongPollResult.Ask();
     }

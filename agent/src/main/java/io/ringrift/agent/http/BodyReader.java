@@ -3,16 +3,16 @@ package io.ringrift.agent.http;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.http.validation.UploadStream;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 
 /** Receives bodies: each as large as its route allows, all within {@link BodyLimits}, and uploads one at a time. On the server's event loop only. */
 final class BodyReader {
-    private static final int PART = 64 << 10;
 
     private final BodyLimits limits = new BodyLimits(Runtime.getRuntime().maxMemory());
     private final Supplier<Duration> clock;
@@ -43,44 +42,44 @@ final class BodyReader {
         limits.look(clock.get());
     }
 
-    /** Like {@link #read}. No other upload is taken until the future of {@code handler} is complete. */
-    <T> Future<T> upload(HttpServerRequest request, Body.Upload upload, Function<Body.Parts, Future<T>> handler) {
+    /** Like {@link #read}, but the handler reads the body while it arrives. No other upload is taken until it is done. */
+    <T> Future<T> upload(HttpServerRequest request, Body.Upload upload, Function<UploadStream, Future<T>> handler) {
         boolean busy = hasUpload;
         hasUpload = true;
-        Queue<byte[]> parts = new ArrayDeque<>();
-        ByteArrayOutputStream last = new ByteArrayOutputStream();
-        Consumer<Buffer> collect = part -> {
-            last.writeBytes(part.getBytes());
-            if (last.size() >= PART) {
-                parts.add(last.toByteArray());
-                last.reset();
-            }
-        };
         Future<Body.Upload.Limit> known = upload.limit().get();
         if (!known.isComplete()) {
             request.pause();
         }
-        return known.compose(limit -> {
+        Context loop = Vertx.currentContext();
+        Runnable resume = () -> {
+            if (!request.isEnded()) {
+                request.resume();
+            }
+        };
+        UploadStream body = new UploadStream(request::pause, () -> loop.runOnContext(turn -> resume.run()));
+        return known.<T>compose(limit -> {
                     Future<Void> received = busy && announced(request) <= limit.maxBytes()
                             ? Future.failedFuture(busy())
-                            : receive(request, limit.maxBytes(), limit.advice(), collect);
+                            : receive(request, limit.maxBytes(), limit.advice(), part -> body.add(part.getBytes()));
                     if (!received.failed()) {
                         invite(request);
                     }
-                    if (!request.isEnded()) {
-                        request.resume();
-                    }
-                    return received;
-                })
-                .onFailure(refused -> parts.clear())
-                .compose(whole -> {
-                    if (parts.isEmpty() && last.size() == 0) {
-                        throw new ApiException(ErrorCode.INVALID_REQUEST, "The body is empty.");
-                    }
-                    parts.add(last.toByteArray());
-                    return handler.apply(new Body.Parts(parts));
+                    resume.run();
+                    return received.failed() ? received.mapEmpty() : handle(body, received, handler);
                 })
                 .andThen(done -> hasUpload &= busy);
+    }
+
+    /** A refusal waits for the rest of the body, because many clients read no answer while they send. */
+    private static <T> Future<T> handle(
+            UploadStream body, Future<Void> received, Function<UploadStream, Future<T>> handler) {
+        received.onComplete(
+                whole -> body.end(), failure -> body.abort(failure instanceof ApiException known ? known : cutShort()));
+        return Future.succeededFuture(body).compose(handler).transform((answer, failure) -> {
+            body.abort(cutShort());
+            return received.transform(
+                    over -> failure == null ? Future.succeededFuture(answer) : Future.failedFuture(failure));
+        });
     }
 
     static Future<Void> receive(

@@ -37,7 +37,7 @@ public final class Dispatcher {
     private static final Duration HANDLING = Duration.ofSeconds(45);
 
     /** A large backup goes through the log piece by piece, and every voter reads it. */
-    private static final Duration RESTORING = Duration.ofMinutes(5);
+    private static final Duration RESTORING = Duration.ofMinutes(20);
 
     private final AccessRules access;
     private final TokenGate tokens;
@@ -191,10 +191,10 @@ public final class Dispatcher {
         }
         if (route.body() instanceof Body.Upload upload) {
             guard.phase(exchange.connection(), Phase.RESTORING);
-            return bodies.upload(exchange.request(), upload, parts -> {
-                guard.phase(exchange.connection(), Phase.RESTORING);
-                return handle(exchange, context, route, () -> Future.succeededFuture(parts));
-            });
+            return bodies.upload(
+                    exchange.request(),
+                    upload,
+                    stream -> handle(exchange, context, route, () -> Future.succeededFuture(stream)));
         }
         guard.phase(exchange.connection(), Phase.RECEIVING);
         return bodies.read(exchange.request(), route, body -> {

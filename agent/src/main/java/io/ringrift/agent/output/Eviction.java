@@ -1,6 +1,6 @@
 package io.ringrift.agent.output;
 
-import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,11 +30,11 @@ public final class Eviction {
          * @param item what has the attempt's id in this voter's state
          * @param stateMillis the time of that state, which may lag behind the leader's
          */
-        public static Fate of(AttemptKey key, Optional<WorkItem> item, long stateMillis) {
+        public static Fate of(AttemptKey key, Optional<WorkSummary> item, long stateMillis) {
             if (item.isEmpty() || !ItemKey.of(item.get()).equals(key.item())) {
                 return stateMillis > key.item().createdMillis() ? GONE : RUNNING;
             }
-            WorkItem present = item.get();
+            WorkSummary present = item.get();
             return switch (present.status()) {
                 case COMPLETED, CANCELLED -> SUCCEEDED;
                 case CLAIMED, RUNNING -> key.attempt() < present.attempt() ? FAILED : RUNNING;

@@ -5,22 +5,24 @@ import io.ringrift.agent.ratis.corrections.SegmentSync;
 import io.ringrift.agent.ratis.storage.DiskShare;
 import io.ringrift.agent.ratis.storage.SnapshotKeeper;
 import io.ringrift.agent.ratis.storage.StateLock;
+import io.ringrift.agent.ratis.storage.StateSize;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.NewerEntryException;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.WorkEvents;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
+import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +60,9 @@ final class PeerStateMachine extends BaseStateMachine {
     private final PeerHooks hooks;
     private volatile long leaderSince = System.nanoTime();
     private volatile int appliedKind = EntryKinds.FIRST;
-    private volatile long stateBytes;
+    private volatile StateSize size = StateSize.NONE;
+    private volatile boolean isEmpty = true;
+    private volatile boolean queueUsed;
     private volatile long appliedEpoch;
     private volatile SegmentSync segments;
 
@@ -76,9 +80,9 @@ final class PeerStateMachine extends BaseStateMachine {
             LongConsumer purge,
             Runnable restoreStep,
             PeerHooks hooks) {
-        this.snapshots = new SnapshotKeeper(purge);
-        this.state =
-                new ReplicatedState(new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten), lock);
+        this.snapshots = new SnapshotKeeper(purge, this::isOnlyVoter);
+        this.state = new ReplicatedState(
+                new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten), lock, snapshots.archive());
         state.onRestoreStep(restoreStep);
         this.clock = clock;
         this.changed = changed;
@@ -124,6 +128,29 @@ final class PeerStateMachine extends BaseStateMachine {
         return appliedKind;
     }
 
+    boolean wasQueueUsed() {
+        return queueUsed;
+    }
+
+    /** Whether a file of finished work could not be read. */
+    boolean isDamaged() {
+        return snapshots.archive().isDamaged();
+    }
+
+    private boolean isOnlyVoter() {
+        try {
+            return getServer()
+                            .join()
+                            .getDivision(getGroupId())
+                            .getRaftConf()
+                            .getAllPeers()
+                            .size()
+                    == 1;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
     // ---- Ratis
 
     @Override
@@ -135,6 +162,8 @@ final class PeerStateMachine extends BaseStateMachine {
                         () -> {
                             snapshots.open(raftStorage);
                             snapshots.load(this::load);
+                            snapshots.archive().resume();
+                            snapshots.look(size);
                             SnapshotInfo loaded = snapshots.files().getLatestSnapshot();
                             if (loaded != null) {
                                 OutdatedLog.remove(raftStorage, loaded.getIndex());
@@ -172,6 +201,7 @@ final class PeerStateMachine extends BaseStateMachine {
         if (state.isLoading()) {
             throw new IOException("the snapshot that the leader sent cannot be read");
         }
+        snapshots.archive().resume();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -219,26 +249,24 @@ final class PeerStateMachine extends BaseStateMachine {
         Applied applied;
         WorkEvents work = new WorkEvents();
         boolean wasPiece;
-        boolean wasEmpty = stateBytes == 0;
+        boolean wasEmpty = isEmpty;
         lock.beginWrite();
         try {
-            Optional<String> restoring = state.restoring();
+            long restoring = state.restoringBytes();
             state.observe(transaction.getStateMachineContext() instanceof Pending ? work : WorkObserver.NONE);
             applied = state.apply(data);
             hooks.applied(entry, state);
-            wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
-            appliedKind = state.appliedKind();
-            appliedEpoch = state.epoch();
-            stateBytes = state.bytes();
+            wasPiece = state.restoringBytes() > restoring;
+            noteApplied();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             // One without requests, which begins an epoch, bears no time.
             if (!applied.results().isEmpty()) {
                 clock.applied(state.nowMillis(), transaction.getStateMachineContext() != null);
             }
-        } catch (NewerEntryException newer) {
-            failed.accept(newer);
+        } catch (NewerEntryException | UnreadableRowException stuck) {
+            failed.accept(stuck);
             // Ratis closes the peer.
-            throw newer;
+            throw stuck;
         } finally {
             lock.endWrite();
         }
@@ -249,10 +277,30 @@ final class PeerStateMachine extends BaseStateMachine {
         if (transaction.getStateMachineContext() instanceof Pending pending) {
             pending.applied.complete(applied.with(work));
         }
-        if (applied.results().isEmpty() || (wasEmpty && stateBytes > 0)) {
+        if (applied.results().isEmpty() || (wasEmpty && !isEmpty)) {
             changed.run();
         }
+        awaitArchive();
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** Results would fill the heap if the log went on while they cannot be written. */
+    private void awaitArchive() {
+        try {
+            snapshots.archive().awaitRoom();
+        } catch (IOException unwritable) {
+            failed.accept(new IOException("Finished work cannot be written: " + unwritable));
+            throw new UncheckedIOException(unwritable);
+        }
+    }
+
+    /** Publishes what others read without the state's lock. */
+    private void noteApplied() {
+        appliedKind = state.appliedKind();
+        appliedEpoch = state.epoch();
+        size = StateSize.of(state);
+        isEmpty = state.isEmpty();
+        queueUsed = state.work().wasUsed();
     }
 
     /** Ratis asks when the peer stops. Returns up to where the log may go. */
@@ -272,6 +320,7 @@ final class PeerStateMachine extends BaseStateMachine {
                 .idle()
                 .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS)
                 .join();
+        snapshots.archive().suspend();
         if (segments != null) {
             segments.close();
         }
@@ -286,14 +335,14 @@ final class PeerStateMachine extends BaseStateMachine {
                     TermIndex applied = getLastAppliedTermIndex();
                     return applied.getIndex() < 0
                             ? CompletableFuture.completedFuture(applied.getIndex())
-                            : snapshots.write(applied, state.snapshot(), stateBytes);
+                            : snapshots.write(applied, state::checkpoint, size);
                 }));
     }
 
     /** How much room there is on the disk; looks at it. */
     DiskShare lookAtDisk() {
-        DiskShare now = snapshots.look(stateBytes);
-        if (snapshots.makesRoom(stateBytes)) {
+        DiskShare now = snapshots.look(size);
+        if (snapshots.makesRoom(size)) {
             snapshot();
         }
         return now;
@@ -301,21 +350,19 @@ final class PeerStateMachine extends BaseStateMachine {
 
     /** The same for the state as it is now, on the disk as it was seen last. */
     DiskShare disk() {
-        return snapshots.share(stateBytes);
+        return snapshots.share(size);
     }
 
-    private long load(Path file, TermIndex index) throws IOException {
+    private StateSize load(Path file, TermIndex index) throws IOException {
         StateMemory.requireRoom(Files.size(file), Runtime.getRuntime().maxMemory());
         lock.beginWrite();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
-            appliedKind = state.appliedKind();
-            appliedEpoch = state.epoch();
-            stateBytes = state.bytes();
+            noteApplied();
             setLastAppliedTermIndex(index);
             clock.applied(state.nowMillis(), false);
-            return stateBytes;
+            return size;
         } finally {
             lock.endWrite();
         }

@@ -4,10 +4,8 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
-import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands;
-import io.ringrift.agent.state.model.WorkItem;
-import java.util.List;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.OptionalLong;
 
 /** Estimates how many bytes of stored documents the answer to a command will carry, without copying any. */
@@ -38,12 +36,14 @@ public final class AnswerSize {
                     Command.ListWork _,
                     Command.ListJobs _,
                     QueueCommands.Search _,
-                    QueueCommands.ReadEnded _ -> of(state.read((Command.Read) command, OptionalLong.empty()));
+                    QueueCommands.ReadEnded _ ->
+                state.prepare((Command.Read) command, OptionalLong.empty(), 0).bytes();
             default -> 0;
         };
     }
 
-    public static long of(Answer answer) {
+    /** Of an answer without work items. */
+    static long of(Answer answer) {
         return switch (answer) {
             case Answer.Value(var value) -> value.size();
             case Answer.Values page ->
@@ -55,20 +55,13 @@ public final class AnswerSize {
                         .sum();
             case Answer.Jobs page ->
                 page.jobs().stream().mapToLong(each -> each.job().size()).sum();
-            case Answer.Work(var item) -> item.size();
-            case Answer.WorkPage page -> of(page.items());
-            case QueueAnswers.Found page -> of(page.items());
-            case QueueAnswers.Ended page -> of(page.items());
+
             default -> 0;
         };
     }
 
-    private static long of(List<WorkItem> items) {
-        return items.stream().mapToLong(WorkItem::size).sum();
-    }
-
     private static long ofItem(String id, ReplicatedState state) {
-        return state.work().find(id).map(WorkItem::size).orElse(0L);
+        return state.work().find(id).map(WorkSummary::size).orElse(0L);
     }
 
     private static long ofJob(String id, ReplicatedState state) {

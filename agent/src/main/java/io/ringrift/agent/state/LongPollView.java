@@ -40,8 +40,7 @@ public final class LongPollView {
                 Optional.of(new Answer.Claimed(List.of()));
             case Command.AcquireLock acquire
             when tables.locks.lasts(acquire.name(), nowMillis) -> lockedByOther(acquire);
-            case Command.GetWork(var id) ->
-                tables.work.find(id).filter(item -> !item.status().isFinished()).map(Answer.Work::new);
+            case Command.GetWork(var id) -> tables.work.findUnfinished(id).map(Answer.Work::new);
             default -> Optional.empty();
         };
     }
@@ -65,8 +64,7 @@ public final class LongPollView {
         return switch (command) {
             case Command.ClaimWork claim -> tables.work.pending(claim);
 
-            case Command.GetWork(var id) ->
-                tables.work.find(id).filter(item -> !item.status().isFinished()).isPresent() ? 0 : Long.MAX_VALUE;
+            case Command.GetWork(var id) -> tables.work.findUnfinished(id).isPresent() ? 0 : Long.MAX_VALUE;
             default -> 0;
         };
     }

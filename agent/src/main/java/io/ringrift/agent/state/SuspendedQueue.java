@@ -15,7 +15,7 @@ public record SuspendedQueue(String group, long appliedIndex, boolean empty, lon
     public static SuspendedQueue of(String group, long appliedIndex, ReplicatedState state) {
         Answer.Nodes all = state.work().cordons.list(state.nowMillis());
         long held = all.nodes().stream().mapToLong(NodeWork::held).sum();
-        return new SuspendedQueue(group, appliedIndex, state.bytes() == 0, all.unfinished() - held, all.nodes());
+        return new SuspendedQueue(group, appliedIndex, state.isEmpty(), all.unfinished() - held, all.nodes());
     }
 
     /** Returns the same summary with its ages counted up to {@code nowMillis}. */

@@ -26,6 +26,11 @@ public final class WorkEvents implements WorkObserver {
         events.add(observer -> observer.finished(item));
     }
 
+    @Override
+    public void forgottenEarly(String type) {
+        events.add(observer -> observer.forgottenEarly(type));
+    }
+
     /** What was recorded, in order. */
     public List<Consumer<WorkObserver>> events() {
         return List.copyOf(events);

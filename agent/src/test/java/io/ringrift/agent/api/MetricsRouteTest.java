@@ -60,6 +60,7 @@ class MetricsRouteTest {
             Set<String> ofVoters = Set.of(
                     "ringrift_work_attempts_total",
                     "ringrift_work_finished_total",
+                    "ringrift_work_forgotten_total",
                     "ringrift_work_wait_seconds",
                     "ringrift_work_run_seconds");
             served.addAll(ofVoters);

@@ -184,7 +184,7 @@ class RouteAccessTest {
                 .filteredOn(route ->
                         (route.access() == Route.Access.PEER) != route.path().startsWith("/cluster/"))
                 .map(Route::path)
-                .containsExactlyInAnyOrder("/swim/sync", "/work/{id}/room");
+                .containsExactly("/swim/sync");
     }
 
     @ParameterizedTest

@@ -66,7 +66,7 @@ class UnreadConditionsTest {
         return OpenApi.DOCUMENT
                 .get("paths")
                 .propertyStream()
-                .filter(path -> !path.getKey().matches("/(cluster|swim)/.*|.*/room"))
+                .filter(path -> !path.getKey().matches("/(cluster|swim)/.*"))
                 .flatMap(path -> path.getValue()
                         .propertyStream()
                         .filter(method -> method.getValue().has("security"))

@@ -3,7 +3,6 @@ package io.ringrift.agent.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.gateway.load.AnswerLimit;
-import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.reads.ReadBarrier;
 import io.ringrift.agent.sim.Configs;
 import io.ringrift.agent.state.StateLog;
@@ -32,7 +31,6 @@ class AdmissionTest {
             new ReadBarrier(vertx, log),
             waiters,
             new AnswerLimit(vertx, () -> Duration.ZERO, log),
-            new LargeResults(log),
             _ -> Optional.empty(),
             new StorageGate(Configs.of("n-0")::build, false, false));
 

@@ -3,6 +3,7 @@ package io.ringrift.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.http.validation.UploadStream;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -66,8 +67,13 @@ class DelayedUploadTest {
         return socket;
     }
 
-    private static Future<Integer> length(Body.Parts parts) {
-        return Future.succeededFuture(
-                parts.queue().stream().mapToInt(part -> part.length).sum());
+    private static Future<Integer> length(UploadStream body) {
+        return Vertx.currentContext().executeBlocking(() -> {
+            int length = 0;
+            while (body.read(new byte[1], 0, 1) > 0) {
+                length++;
+            }
+            return length;
+        });
     }
 }

@@ -37,7 +37,6 @@ class ContractIT {
             200 GET /work-sweeps
             200 POST /work/s-1/retry
             200 POST /members/w/evicted {"reason": "drained", "since": "2026-01-02T03:04:05Z"}
-            200 POST /work-bulk/await {"work_ids": ["s-2"]}
             200 POST /work-bulk/cancel {"work_ids": ["b", "c"]}
             """;
 

@@ -69,7 +69,6 @@ class MajorityIT {
             GET /work-sweeps
             POST /work/claim {"node_id": "w", "max": 2}
             POST /work/{s-1}/start {"node_id": "w", "attempt": 1}
-            POST /work/{s-1}/room {"node_id": "w", "bytes": 100000}
             POST /work/{s-1}/complete {"node_id": "w", "attempt": 1}
             POST /work-bulk/complete [{"work_id": "s-2", "node_id": "w", "attempt": 1}]
             POST /members/{w}/evicted {"reason": "memory", "since": "2020-01-01T00:00:00Z"}
@@ -77,7 +76,6 @@ class MajorityIT {
             GET /work/stats?by=type
             POST /work-bulk/cancel {"sweep": "s"}
             POST /work-bulk/retry {"sweep": "s"}
-            POST /work-bulk/await {"sweep": "s"}
             POST /work-bulk/acknowledge {"sweep": "s"}
             POST /work-bulk/delete {"sweep": "s"}
             """;

@@ -6,7 +6,6 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.WorkItem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,25 +26,7 @@ class LargeResultsTest {
     }
 
     private boolean report(WorkItem item) {
-        return sweeps.replica
-                        .state
-                        .work()
-                        .retention
-                        .earlyRefusal(item.id(), "w", BYTES, 0)
-                        .isEmpty()
-                && sweeps.complete(item, BYTES) instanceof Answer.Work;
-    }
-
-    @Test
-    void aSubmitterThatCollectsInOrderGetsAllResultsEvenIfTheLastComeFirst() {
-        List<WorkItem> items = running("a-", 64);
-        List<WorkItem> unreported = new ArrayList<>(items.reversed());
-
-        for (WorkItem next : items) {
-            unreported.removeIf(this::report);
-            assertThat(unreported).doesNotContain(next);
-            sweeps.bulk(Action.ACKNOWLEDGE, List.of(next.id()));
-        }
+        return sweeps.complete(item, BYTES) instanceof Answer.Work;
     }
 
     @Test

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.backup.Backup;
 import io.ringrift.agent.state.backup.RestorePlan;
-import io.ringrift.agent.state.backup.SlowSteps;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
+import io.ringrift.agent.state.finished.ArchiveDisk;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.SlowSteps;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.ByteArrayInputStream;
@@ -41,7 +42,11 @@ public final class Replica {
     }
 
     public Replica(StateHeap heap, SlowSteps slow) {
-        state = new ReplicatedState(heap, slow);
+        this(heap, slow, ArchiveDisk.NONE);
+    }
+
+    public Replica(StateHeap heap, SlowSteps slow, ArchiveDisk disk) {
+        state = new ReplicatedState(heap, slow, disk);
         state.apply(ReplicatedState.begin(epoch, "n1"));
     }
 

@@ -7,11 +7,11 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,14 +33,19 @@ public class ReplicatedStateProperties {
         Random random = new Random(seed);
         ReplicatedState one = new ReplicatedState();
         ReplicatedState other = new ReplicatedState();
-        for (byte[] entry : entries(random)) {
+        for (byte[] entry : entries(random, random.nextBoolean(), random.nextBoolean())) {
             Applied here = one.apply(entry);
             Applied there = other.apply(entry);
             assertThat(there.accepted()).isEqualTo(here.accepted());
             assertThat(other.use()).isEqualTo(one.use());
-            assertThat(Arrays.deepEquals(
-                            there.results().toArray(), here.results().toArray()))
-                    .isTrue();
+            for (int i = 0; i < here.results().size(); i++) {
+                assertThat(there.results().get(i))
+                        .as(
+                                "%s and %s",
+                                Answer.decode(there.results().get(i)),
+                                Answer.decode(here.results().get(i)))
+                        .isEqualTo(here.results().get(i));
+            }
             if (random.nextInt(40) == 0) {
                 other = Replica.restored(Replica.snapshot(other));
             }
@@ -51,7 +56,7 @@ public class ReplicatedStateProperties {
     /** And so is a snapshot: also where what they hold is replaced or removed while they are written. */
     @Property(tries = 100)
     void aBackupIsOfTheMomentInWhichItWasBegun(@ForAll long seed) throws IOException {
-        List<byte[]> entries = entries(new Random(seed));
+        List<byte[]> entries = entries(new Random(seed), true, seed % 2 == 0);
         int half = entries.size() / 2;
         ReplicatedState state = new ReplicatedState();
         entries.subList(0, half).forEach(state::apply);
@@ -121,6 +126,11 @@ public class ReplicatedStateProperties {
     }
 
     static List<byte[]> entries(Random random, boolean withSweeps) {
+        return entries(random, withSweeps, false);
+    }
+
+    /** @param withArchive whether the rules change to today's after a third of the entries */
+    static List<byte[]> entries(Random random, boolean withSweeps, boolean withArchive) {
         List<byte[]> entries = new ArrayList<>();
         long epoch = 1;
         long now = 0;
@@ -137,6 +147,11 @@ public class ReplicatedStateProperties {
                 Command command = withCordons && random.nextInt(4) == 0 ? newerCommand(random) : command(random);
                 if (withSweeps && i > ENTRIES / 10 && random.nextInt(4) == 0) {
                     command = RandomSweepCommands.next(random);
+                }
+                if (withArchive
+                        && i > ENTRIES / 3
+                        && (command instanceof QueueCommands.Downgrade || random.nextInt(5) == 0)) {
+                    command = RandomRoomCommands.next(random, now);
                 }
                 byte[] request =
                         new StateRequest(once(random, 10L * i + 4 - k), fence(random, epoch), command).encode();

@@ -148,10 +148,10 @@ class RetentionTest {
 
         old.ask(new QueueCommands.Downgrade());
         assertThat(old.snapshot()[0]).isEqualTo(before[0]);
-        assertThat(text(Replica.restored(old.snapshot())
-                        .work()
-                        .find("a")
-                        .orElseThrow()
+        assertThat(text(((WorkItem) Replica.restored(old.snapshot())
+                                .work()
+                                .find("a")
+                                .orElseThrow())
                         .outcome()))
                 .isEqualTo("7");
         assertThat(old.state.needsUpgrade()).isTrue();

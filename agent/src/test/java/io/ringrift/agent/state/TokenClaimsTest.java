@@ -87,7 +87,8 @@ class TokenClaimsTest {
 
     @Test
     void aSnapshotKeepsSubmitterAndLease() throws IOException {
-        WorkItem item = Replica.restored(replica.snapshot()).work().find("a").orElseThrow();
+        WorkItem item =
+                Replica.restored(replica.snapshot()).work().findUnfinished("a").orElseThrow();
 
         assertThat(item.timeline().submitter()).isEqualTo("ci");
         assertThat(item.heartbeatMillis()).isEqualTo(600_000);

@@ -81,8 +81,6 @@ class UnreadResultsTest {
         assertThat(waiting).isNotEmpty().allMatch(item -> queue.get(item.id()).status() == Status.RUNNING);
         assertThat(RecordedSweeps.progress(replica, "s").held()).isEqualTo(50 - waiting.size());
         assertThat(RecordedSweeps.progress(replica, "s").behind()).isTrue();
-        assertThat(replica.state.work().earlyRefusal(waiting.getFirst().id(), "w", LARGE, 0, replica.now))
-                .isPresent();
     }
 
     @Test

@@ -4,7 +4,10 @@ import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Check;
 import java.time.Duration;
 
-/** Holds the results of a submitter that says in a header that it releases what it reads. */
+/**
+ * The results of a sweep are held until they are collected. Clients of 0.11.0 ask for that in a header for single items
+ * too, which counts only until every voter is upgraded.
+ */
 final class DefaultHolds {
     static final String HEADER = "Ringrift-Hold";
     static final Check VALUE = Check.oneOf("until-read");

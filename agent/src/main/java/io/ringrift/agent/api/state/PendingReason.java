@@ -3,6 +3,7 @@ package io.ringrift.agent.api.state;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.room.WaitReason;
 import io.ringrift.agent.state.timeline.Attempt;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +31,7 @@ record PendingReason(String token, String message) {
      */
     static Optional<PendingReason> of(WorkItem item, Map<String, TypeCounts> types, Map<String, Obstacle> obstacles) {
         if (item.timeline().reading().waitsAtWorker()) {
-            return Optional.of(new PendingReason(UNCOLLECTED, "its result " + item.whyItWaitsForRoom()));
+            return Optional.of(new PendingReason(UNCOLLECTED, "its result " + WaitReason.of(item)));
         }
         if (needsType(item)) {
             return Optional.ofNullable(types.get(item.type()))
@@ -80,7 +81,7 @@ record PendingReason(String token, String message) {
     private static PendingReason ofObstacle(Obstacle obstacle, WorkItem item) {
         String type = item.type();
         return switch (obstacle) {
-            case UNCOLLECTED -> new PendingReason(UNCOLLECTED, item.whyItWaitsForRoom());
+            case UNCOLLECTED -> new PendingReason(UNCOLLECTED, WaitReason.of(item));
             case STOPPING ->
                 new PendingReason(
                         "limit", "the type " + type + " is at its limit until jobs that timed out have stopped");

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.NodeWork;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -79,14 +80,21 @@ public final class QueueDocuments {
                 .text("since", StateDocuments.time(item.sinceMillis()));
     }
 
-    static void types(JsonBytes to, Answer.Types types) {
-        StateDocuments.counts(to, types.totals());
-        to.objectOrNull(
-                        "types",
-                        Optional.of(types.types()),
-                        (byName, all) -> all.forEach(
-                                type -> byName.objectOrNull(type.type(), Optional.of(type), QueueDocuments::type)))
-                .number("more_types", types.more());
+    /** @param waiting by type, the pending items that wait for room */
+    static Reply types(Answer.Types types, Map<String, Long> waiting) {
+        JsonBytes.Members<TypeCounts> withWaiting = (to, type) -> {
+            type(to, type);
+            to.number("waiting_for_room", waiting.getOrDefault(type.type(), 0L));
+        };
+        return new Reply.Document(200, Reply.JSON, JsonBytes.object(types, (to, of) -> {
+            StateDocuments.counts(to, of.totals());
+            to.objectOrNull(
+                            "types",
+                            Optional.of(of.types()),
+                            (byName, all) -> all.forEach(
+                                    type -> byName.objectOrNull(type.type(), Optional.of(type), withWaiting)))
+                    .number("more_types", of.more());
+        }));
     }
 
     static void type(JsonBytes to, TypeCounts type) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -110,7 +111,8 @@ final class StateDocuments {
             case Answer.Node(var node) -> json(JsonBytes.object(node, QueueDocuments::node));
             case Answer.Nodes nodes -> json(JsonBytes.object(nodes, QueueDocuments::nodes));
             case Answer.Type(var type) -> json(JsonBytes.object(type, QueueDocuments::type));
-            case Answer.Types types -> json(JsonBytes.object(types, QueueDocuments::types));
+            case Answer.Waiting _ -> throw new IllegalArgumentException("no route answers with these counts alone");
+            case Answer.Types types -> QueueDocuments.types(types, Map.of());
             case Answer.QueueAnswer ofQueue -> WorkDocuments.reply(ofQueue, work);
             case Answer.SweepAnswer ofSweeps -> json(JsonBytes.object(ofSweeps, SweepDocuments::write));
             case Answer.Done() -> Reply.ok(new JsonObject());

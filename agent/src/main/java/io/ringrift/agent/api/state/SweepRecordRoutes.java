@@ -96,7 +96,7 @@ final class SweepRecordRoutes {
                         request,
                         new SweepCommands.Submit(
                                 name(request),
-                                StateCommands.newWork(body, DefaultHolds.areWanted(request)),
+                                StateCommands.newWork(body, true),
                                 parsed,
                                 body.getLong("size") == null
                                         ? OptionalLong.empty()

@@ -35,7 +35,10 @@ final class SweepRoutes {
     }
 
     List<Route> table() {
-        return Stream.concat(Stream.of(feed()), Stream.of(Action.values()).map(this::bulk))
+        return Stream.concat(
+                        Stream.of(feed()),
+                        Stream.of(Action.CANCEL, Action.RETRY, Action.DELETE, Action.ACKNOWLEDGE)
+                                .map(this::bulk))
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Explanation;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.Future;
@@ -44,6 +45,21 @@ final class WorkReads {
                         .compose(answer -> withReasons(answer, work, askAtOnce)
                                 .compose(explained -> OffLoopExecutor.given(
                                         bytes.length, () -> StateDocuments.reply(answer, explained)))));
+    }
+
+    /** Adds to counts how many of each type's items wait for room. Those are among the items that cannot be claimed yet. */
+    static Future<Reply> withWaiting(Answer.Types types, Function<Command, Future<byte[]>> ask) {
+        Future<Map<String, Long>> waiting = types.types().stream().anyMatch(type -> type.notYet() > 0)
+                ? extra(ask.apply(new RoomCommands.CountWaiting()), WorkReads::waitingByType)
+                : Future.succeededFuture(Map.of());
+        return waiting.map(byType -> QueueDocuments.types(types, byType));
+    }
+
+    private static Map<String, Long> waitingByType(Answer answer) {
+        return answer instanceof Answer.Waiting(var types)
+                ? types.stream()
+                        .collect(Collectors.toMap(RoomCommands.WaitingType::type, RoomCommands.WaitingType::items))
+                : Map.of();
     }
 
     private static Future<JsonBytes.Members<WorkItem>> withReasons(

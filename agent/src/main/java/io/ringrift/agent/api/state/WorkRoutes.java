@@ -22,13 +22,11 @@ import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Check;
-import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -109,15 +107,6 @@ final class WorkRoutes {
                                         optional("next_types", texts(1, 100, ID))),
                                 true),
                         this::completeWork),
-                RouteBuilder.route(
-                        "POST",
-                        "/work/{id}/room",
-                        Route.Access.PEER,
-                        new Body.Json(
-                                Shape.of(required("node_id", nodeId()), required("bytes", whole(0, Integer.MAX_VALUE))),
-                                true),
-                        new Query(Map.of("relayed", oneOf("true")), Map.of(), true),
-                        this::checkRoom),
                 new BulkComplete(routes).route(),
                 routes.change(
                         "POST",
@@ -216,10 +205,14 @@ final class WorkRoutes {
         boolean byType = request.query().contains("by");
         return routes.send(request, WorkCommands.count(request), Duration.ZERO)
                 .map(StateDocuments::answer)
-                .map(answer -> StateDocuments.reply(
-                        !byType && answer instanceof Answer.Types types
-                                ? new Answer.WorkCounts(types.totals())
-                                : answer));
+                .compose(answer -> {
+                    if (!(answer instanceof Answer.Types types)) {
+                        return Future.succeededFuture(StateDocuments.reply(answer));
+                    }
+                    return byType
+                            ? WorkReads.withWaiting(types, read -> routes.send(request, read, Duration.ZERO))
+                            : Future.succeededFuture(StateDocuments.reply(new Answer.WorkCounts(types.totals())));
+                });
     }
 
     private Future<Reply> completeWork(Request request) {
@@ -227,19 +220,6 @@ final class WorkRoutes {
             return routes.ask(request, StateCommands.completeWork(request));
         }
         return new NextWork(routes.stateFor(request)).complete(request, RouteBuilder.epoch(request));
-    }
-
-    /** A body that is too large has no reason to wait: its refusal is final. */
-    private Future<Reply> checkRoom(Request request) {
-        JsonObject body = StateCommands.body(request);
-        int bytes = body.getInteger("bytes");
-        return routes.stateFor(request)
-                .refusalOfResult(
-                        request.path().get("id"),
-                        body.getString("node_id"),
-                        bytes > Body.MAX_BYTES ? 0 : bytes,
-                        !request.query().contains("relayed"))
-                .map(refusal -> StateDocuments.reply(refusal.orElseGet(Answer.Done::new)));
     }
 
     /** Work that was not started goes back without an interruption. */

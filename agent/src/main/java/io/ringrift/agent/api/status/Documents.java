@@ -17,6 +17,7 @@ import io.ringrift.agent.raft.RaftProblem;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.security.TokenUsage;
 import io.ringrift.agent.state.backup.VoterMemory;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -129,6 +130,9 @@ public record Documents(WallClock times, String version) {
                 .put("state_room_bytes", memory.room())
                 .put("restore_room_bytes", memory.capacity())
                 .put("state_heap_bytes", memory.held())
+                .put(
+                        "finished_room",
+                        state.map(use -> finishedRoom(use.finished().ownRoom())).orElse(null))
                 .put("fallback", fallback(view.consensusFallback()));
         return message(status, raftMessage(view));
     }
@@ -298,7 +302,20 @@ public record Documents(WallClock times, String version) {
                 .put("bytes", use.bytes())
                 .put("limit_bytes", use.limitBytes())
                 .put("awaits_restore", use.unused() && view.config().raft().restoreFirst())
-                .put("work", work);
+                .put("work", work)
+                .put(
+                        "finished",
+                        new JsonObject()
+                                .put("items", use.finished().items())
+                                .put("bytes", use.finished().bytes())
+                                .put("limit_bytes", use.finished().limitBytes()));
+    }
+
+    private static JsonObject finishedRoom(RoomCommands.Limit room) {
+        return new JsonObject()
+                .put("bytes", room.bytes())
+                .put("index_bytes", room.indexBytes())
+                .put("sweeps", room.records());
     }
 
     private static JsonObject lostState(AgentView.RaftView raft) {

@@ -42,7 +42,6 @@ final class RoleTable {
                     "POST /work/{id}/start",
                     "POST /work/{id}/heartbeat",
                     "POST /work/{id}/output",
-                    "POST /work/{id}/room",
                     "POST /work/{id}/complete",
                     "POST /work/{id}/fail",
                     "POST /work/{id}/postpone",
@@ -68,8 +67,7 @@ final class RoleTable {
                     "POST /work-bulk/cancel",
                     "POST /work-bulk/retry",
                     "POST /work-bulk/delete",
-                    "POST /work-bulk/acknowledge",
-                    "POST /work-bulk/await"),
+                    "POST /work-bulk/acknowledge"),
             new Row(
                     Set.of(READ),
                     Subject.STATE,

@@ -200,7 +200,7 @@ public final class Keys {
     public static final Key<Duration> WORK_KEEP_COMPLETED = Key.live(
             "RINGRIFT_WORK_KEEP_COMPLETED",
             RetentionParser.TYPE,
-            "24h",
+            "3d",
             "How long completed and cancelled work items stay, if there is space. The value of Raft's leader applies.");
     public static final Key<Duration> WORK_KEEP_FAILED = Key.live(
             "RINGRIFT_WORK_KEEP_FAILED",

@@ -21,6 +21,7 @@ import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.ringrift.agent.ratis.LocalLog;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.SuspendedQueue;
+import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
@@ -33,7 +34,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -147,7 +147,7 @@ public final class RaftOperations implements RaftApi {
     }
 
     @Override
-    public Future<Void> restore(Queue<byte[]> backup, boolean ifEmpty) {
+    public Future<Void> restore(Source backup, boolean ifEmpty) {
         if (ifEmpty && !log.mayAct()) {
             // A follower's copy may still be empty after a restore.
             return Future.failedFuture(new ApiException(

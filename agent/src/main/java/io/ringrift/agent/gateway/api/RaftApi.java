@@ -4,10 +4,10 @@ import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.SuspendedQueue;
+import io.ringrift.agent.state.codec.Source;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
-import java.util.Queue;
 
 /**
  * Raft's operations, from any agent. Called on the server's event loop, where answers are given too; each fails with {@link ApiException}.
@@ -35,5 +35,5 @@ public interface RaftApi {
     Future<Body.Upload.Limit> uploadLimit();
 
     /** Puts a backup in the place of what there is. @param ifEmpty only if the state waits for its first restore */
-    Future<Void> restore(Queue<byte[]> backup, boolean ifEmpty);
+    Future<Void> restore(Source backup, boolean ifEmpty);
 }

@@ -4,6 +4,8 @@ import io.ringrift.agent.http.OffLoopExecutor;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.AnswerSize;
 import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.finished.Prepared;
+import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -41,9 +43,24 @@ public final class AnswerLimit {
         return admit(expectedSize(command), ask);
     }
 
-    /** Encodes the answer to a read, or refuses like {@link #admit}. Until then it only refers to the state's rows. */
-    public Future<byte[]> encode(Answer answer) {
-        return admit(Math.toIntExact(AnswerSize.of(answer)), () -> Future.succeededFuture(answer.encode()));
+    /** Reads and encodes an answer, or refuses like {@link #admit}. Until then it only refers to the state's rows. */
+    public Future<byte[]> encode(Prepared<Answer> answer) {
+        return admit(
+                Math.toIntExact(answer.bytes()),
+                () -> answer.readsDisk()
+                        ? vertx.executeBlocking(() -> fromDisk(answer), false)
+                        : Future.succeededFuture(answer.get().encode()));
+    }
+
+    private static byte[] fromDisk(Prepared<Answer> answer) {
+        try {
+            return answer.get().encode();
+        } catch (UnreadableRowException unreadable) {
+            if (unreadable.isTemporary()) {
+                throw new StateLogException(StateLogException.Kind.NOT_LEADER, StateLog.LOADING);
+            }
+            return unreadable.answer().encode();
+        }
     }
 
     private Future<byte[]> admit(int bytes, Supplier<Future<byte[]>> ask) {

@@ -1,2 +1,2 @@
-/** Keeps large answers and large results from filling the heap and the log. */
+/** Keeps large answers from filling the heap. */
 package io.ringrift.agent.gateway.load;

@@ -64,6 +64,11 @@ final class WorkCounters implements WorkObserver {
         of(item.type()).finished[STATUSES.indexOf(item.status().name().toLowerCase(Locale.ROOT))]++;
     }
 
+    @Override
+    public synchronized void forgottenEarly(String type) {
+        of(type).forgotten++;
+    }
+
     /** @param present the types that have items; they are shown at 0, so that {@code increase()} sees a first failure */
     synchronized MetricSnapshots collect(Collection<String> present) {
         present.forEach(this::of);
@@ -76,6 +81,7 @@ final class WorkCounters implements WorkObserver {
         return MetricSnapshots.of(
                 counter("attempts", "Attempts that have ended.", all, "outcome", OUTCOMES, series -> series.attempts),
                 counter("finished", "Work items that have ended.", all, "status", STATUSES, series -> series.finished),
+                forgotten(all),
                 histogram("wait_seconds", "Time from claimable to claimed.", all, series -> series.waited),
                 histogram("run_seconds", "Time from the start of an attempt to its end.", all, series -> series.ran));
     }
@@ -119,6 +125,17 @@ final class WorkCounters implements WorkObserver {
         return counter.build();
     }
 
+    private static MetricSnapshot forgotten(Map<String, Series> all) {
+        CounterSnapshot.Builder counter = CounterSnapshot.builder()
+                .name("ringrift_work_forgotten")
+                .help("Finished work items that were forgotten early, for lack of room.");
+        all.forEach((type, series) -> counter.dataPoint(CounterDataPointSnapshot.builder()
+                .labels(Labels.of("type", type))
+                .value((double) series.forgotten)
+                .build()));
+        return counter.build();
+    }
+
     private static MetricSnapshot histogram(
             String name, String help, Map<String, Series> all, Function<Series, Times> times) {
         HistogramSnapshot.Builder histogram =
@@ -136,6 +153,7 @@ final class WorkCounters implements WorkObserver {
         final long[] finished = new long[STATUSES.size()];
         final Times waited = new Times();
         final Times ran = new Times();
+        long forgotten;
         Duration usedAt = Duration.ZERO;
     }
 

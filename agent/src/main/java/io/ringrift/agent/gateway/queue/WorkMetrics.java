@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
 import io.ringrift.agent.state.model.WorkItem;
@@ -44,6 +45,18 @@ public final class WorkMetrics {
                 "ringrift_work_oldest_seconds",
                 "The longest time that a claimable item of the type has been pending.",
                 () -> oldest(types(log)));
+        metrics.gauges(
+                "ringrift_work_waiting_for_room",
+                "Pending items that do not start, because uncollected results or inputs fill their room.",
+                () -> waiting(read(log, state -> state.work().types.waitingForRoom(), List.of())));
+        metrics.gauge(
+                "ringrift_state_finished_bytes",
+                "What finished work takes on this voter's disk.",
+                () -> read(log, state -> state.finished().bytes(), 0L));
+        metrics.gauge(
+                "ringrift_state_finished_limit_bytes",
+                "What finished work may take.",
+                () -> read(log, state -> state.finishedLimit().bytes(), 0L));
         metrics.gauge(
                 "ringrift_work_cordoned_nodes",
                 "Nodes that get no new work.",
@@ -67,6 +80,17 @@ public final class WorkMetrics {
     static Map<Tags, Double> oldest(List<TypeCounts> types) {
         Map<Tags, Double> series = new HashMap<>();
         forEach(types, (label, type) -> series.merge(label, type.oldestMillis() / 1000.0, Math::max));
+        return series;
+    }
+
+    private static Map<Tags, Double> waiting(List<RoomCommands.WaitingType> types) {
+        Map<Tags, Double> series = new HashMap<>(Map.of(Tags.of("type", OTHER), 0.0));
+        for (int i = 0; i < types.size(); i++) {
+            series.merge(
+                    Tags.of("type", i < MAX_TYPES ? types.get(i).type() : OTHER),
+                    (double) types.get(i).items(),
+                    Double::sum);
+        }
         return series;
     }
 

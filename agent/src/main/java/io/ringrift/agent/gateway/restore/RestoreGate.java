@@ -5,6 +5,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.RoomCommands;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -61,7 +62,7 @@ public final class RestoreGate {
 
     private static boolean passes(Command command) {
         return switch (command) {
-            case Command.RestorePiece _, Command.LimitState _ -> true;
+            case Command.RestorePiece _, RoomCommands.RestoreFinished _, Command.LimitState _ -> true;
             // The operator must be able to replace pods meanwhile. A cordon leaves the state unused.
             case Command.GetNode _, Command.ListNodes _, Command.CordonNode _, Command.UncordonNode _ -> true;
             default -> false;

@@ -6,6 +6,7 @@ import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands.ReadEnded;
 import io.ringrift.agent.state.timeline.EndCursor;
+import io.ringrift.agent.state.work.WorkSearch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ final class EndedWorkFeed<T> implements Feed<T> {
 
     @Override
     public boolean hasNews(ReplicatedState state, Command command) {
-        return !state.work().requests.ended(probe(command)).isEmpty();
+        return !state.work().requests.search.ended(probe(command)).isEmpty();
     }
 
     @Override
@@ -56,7 +57,7 @@ final class EndedWorkFeed<T> implements Feed<T> {
         List<T> called = new ArrayList<>();
         Map<ReadEnded, List<T>> left = new HashMap<>();
         waiting.forEach((read, requests) -> {
-            QueueAnswers.Ended page = state.work().requests.ended(read);
+            WorkSearch.Ends page = state.work().requests.search.ended(read);
             if (page.isEmpty()) {
                 left.merge(read.from(page.cursor()), requests, (all, more) -> {
                     all.addAll(more);

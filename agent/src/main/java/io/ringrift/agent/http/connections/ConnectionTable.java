@@ -28,7 +28,7 @@ public final class ConnectionTable<C> {
         /** The handler is at work; it has a time-out of its own. */
         ANSWERING(Duration.ofSeconds(60)),
         /** A backup comes in and is restored: hundreds of megabytes, of which one may come at a time. */
-        RESTORING(Duration.ofMinutes(6)),
+        RESTORING(Duration.ofMinutes(21)),
         /** The answer is on its way, or an answered request's body still arrives. */
         SENDING(Duration.ofSeconds(10)),
         /** An event stream; it has rules of its own. */

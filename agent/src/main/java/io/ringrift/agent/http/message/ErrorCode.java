@@ -56,6 +56,7 @@ public enum ErrorCode {
             case LIMIT_EXCEEDED -> LIMIT_EXCEEDED;
             case INVALID_REQUEST -> INVALID_REQUEST;
             case FORGOTTEN -> OUTCOME_UNKNOWN;
+            case UNREADABLE -> INTERNAL;
         };
     }
 

@@ -6,7 +6,6 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.util.Queue;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -91,7 +90,7 @@ public sealed interface Body {
     }
 
     /**
-     * Bytes that may take a large part of the heap. The handler gets them as {@link Parts}.
+     * Bytes that may exceed the heap. The handler gets them as an {@link UploadStream}.
      *
      * @param limit is asked before each body is read
      */
@@ -104,7 +103,4 @@ public sealed interface Body {
             throw new UnsupportedOperationException("an upload is never in one buffer");
         }
     }
-
-    /** A growing buffer would need twice the memory, and could not be freed while it is read. */
-    record Parts(Queue<byte[]> queue) {}
 }

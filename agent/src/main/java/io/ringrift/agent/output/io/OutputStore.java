@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -142,7 +143,12 @@ final class OutputStore {
                 .map(DiskUse::usedBytes)
                 .orElse(0L);
         long free = dataDir.toFile().getUsableSpace();
-        long spare = new DiskShare(free + files.bytes(), raftBytes, stateBytes()).spare();
+        long spare = new DiskShare(
+                        free + files.bytes(),
+                        raftBytes,
+                        size(ReplicatedState::bytes),
+                        size(state -> state.finished().bytes()))
+                .spare();
         return Math.min(wanted.isStored() ? wanted.sizeBytes() : 0, spare / 2);
     }
 
@@ -174,9 +180,9 @@ final class OutputStore {
         }
     }
 
-    private long stateBytes() {
+    private long size(Function<ReplicatedState, Long> what) {
         try {
-            return log.readLocal(ReplicatedState::bytes);
+            return log.readLocal(what);
         } catch (StateLogException noPeerHere) {
             return 0;
         }

@@ -53,6 +53,7 @@ public final class CorrectedServer {
             LogBeforeSnapshot.reconcile(division, last);
         }
         InstallSnapshotReplyProto reply = server.installSnapshot(SnapshotConfiguration.prepare(division, request));
+        ReceivedFiles.sync(division, request);
         terms.sync(division);
         return reply;
     }

@@ -10,8 +10,9 @@ import io.ringrift.agent.raft.DiskUse.Room;
  * @param free what can still be written
  * @param own what log and snapshots take now
  * @param snapshot what the next snapshot takes, about
+ * @param finished the part of {@code own} that finished work needs
  */
-public record DiskShare(long free, long own, long snapshot) {
+public record DiskShare(long free, long own, long snapshot, long finished) {
     private static final long MEBI = 1L << 20;
 
     /** A log as long as this is read within a second at the next start. */
@@ -25,6 +26,22 @@ public record DiskShare(long free, long own, long snapshot) {
     /** For elections, which have to be written too, and for what else the agent keeps. */
     private static final long RESERVE = 6 * MEBI;
 
+    /** Finished work takes this part of the volume. It may be there twice while a snapshot is received, and beside forgotten rows. */
+    private static final int FINISHED_PART = 8;
+
+    /** A new voter is sent all finished work, and every backup has it. */
+    private static final long MAX_FINISHED = 512 * MEBI;
+
+    /** How much finished work the volume has room for. What others have written to it does not count as room. */
+    long finishedRoom() {
+        return Math.min(MAX_FINISHED, (free + own) / FINISHED_PART);
+    }
+
+    /** Whether the log may outgrow its limit for a while, for a follower that is catching up. */
+    boolean maySpareLog() {
+        return free > (free + own) / 2;
+    }
+
     /** How much log may come before the next snapshot. Never less than a snapshot, where there is room, so that those cost no more than the log. */
     long logLimit() {
         return Math.max(LEAST_LOG, Math.min(Math.max(LOG, snapshot), total() / 8));
@@ -35,7 +52,7 @@ public record DiskShare(long free, long own, long snapshot) {
      * entries.
      */
     boolean keepsTwo() {
-        return needed(2) <= total();
+        return needed(2) + finished <= total();
     }
 
     /** The same in the words of a report. */
@@ -46,7 +63,7 @@ public record DiskShare(long free, long own, long snapshot) {
     /** How much of the free space others could take, and still leave enough. */
     public long spare() {
         long needed = needed(1);
-        return Math.max(0, Math.min(free - RESERVE, total() - needed - needed / 2));
+        return Math.max(0, Math.min(free - RESERVE, total() - finished - needed - needed / 2));
     }
 
     Room room() {
@@ -63,6 +80,6 @@ public record DiskShare(long free, long own, long snapshot) {
     }
 
     private long total() {
-        return free + own;
+        return free + own - finished;
     }
 }

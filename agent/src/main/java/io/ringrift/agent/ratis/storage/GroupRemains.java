@@ -5,6 +5,8 @@ import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.authority.RaftAuthority;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.backup.StateHeap;
+import io.ringrift.agent.state.model.SlowSteps;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +28,9 @@ import org.apache.ratis.util.SizeInBytes;
  * and holds the directory's lock while it reads, so its peer must not run.
  */
 final class GroupRemains {
-    private final ReplicatedState state = new ReplicatedState();
+    private final SnapshotKeeper snapshots = keeper();
+    private final ReplicatedState state =
+            new ReplicatedState(StateHeap.unlimited(), SlowSteps.DIRECT, snapshots.archive());
     private TermIndex last = TermIndex.valueOf(0, -1);
     private boolean lacksBeginning;
 
@@ -41,8 +45,9 @@ final class GroupRemains {
     static GroupRemains read(Path group) throws IOException {
         GroupRemains remains = new GroupRemains();
         try (RaftStorage storage = open(group)) {
-            SnapshotKeeper snapshots = snapshots(storage);
-            snapshots.load(remains::load);
+            // The archive is not resumed, so what the log adds to it stays in the heap.
+            remains.snapshots.open(storage);
+            remains.snapshots.load(remains::load);
             for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
                 LogSegment.readSegmentFile(
                         segment.getPath().toFile(),
@@ -76,16 +81,19 @@ final class GroupRemains {
         }
         try (RaftStorage storage = open(group)) {
             storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(last.getTerm(), null));
-            snapshots(storage).files().write(last, state.snapshot());
+            SnapshotKeeper next = keeper();
+            next.open(storage);
+            next.archive().resume();
+            next.write(last, state.checkpoint(), next.archive().mark());
         }
     }
 
-    private long load(Path snapshot, TermIndex index) throws IOException {
+    private StateSize load(Path snapshot, TermIndex index) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(snapshot))) {
             state.readSnapshot(in::read);
         }
         last = index;
-        return state.bytes();
+        return StateSize.of(state);
     }
 
     private void add(LogEntryProto entry) {
@@ -110,9 +118,7 @@ final class GroupRemains {
         return storage;
     }
 
-    private static SnapshotKeeper snapshots(RaftStorage storage) throws IOException {
-        SnapshotKeeper snapshots = new SnapshotKeeper(index -> {});
-        snapshots.open(storage);
-        return snapshots;
+    private static SnapshotKeeper keeper() {
+        return new SnapshotKeeper(index -> {}, () -> true);
     }
 }

@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis.storage;
 
 import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.state.Snapshot;
+import io.ringrift.agent.state.finished.Archive;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -19,6 +20,7 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
@@ -28,7 +30,11 @@ import org.apache.ratis.util.MD5FileUtil;
  * Where snapshots lie, and which is the newest that is whole: Ratis asks that before every append to every follower. Thread-safe.
  */
 public final class SnapshotFiles extends SimpleStateMachineStorage {
+    /** Syncing a large snapshot at once would make the log's syncs wait for all of it. */
+    private static final long SYNC_BYTES = Archive.BATCH_BYTES;
+
     private Path directory;
+    private volatile SnapshotArchive archive;
     private volatile SingleFileSnapshotInfo latest;
 
     @Override
@@ -36,6 +42,15 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
         directory = storage.getStorageDir().getStateMachineDir().toPath();
         Files.createDirectories(directory);
         super.init(storage);
+    }
+
+    void sendWith(SnapshotArchive finished) {
+        archive = finished;
+    }
+
+    /** Returns what a follower has to be sent for this snapshot. */
+    public SnapshotArchive.Transfer transfer(SnapshotInfo snapshot) throws IOException {
+        return archive.transfer(snapshot);
     }
 
     /** Null: there is none. */
@@ -84,7 +99,15 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
             try (FileOutputStream bytes = new FileOutputStream(written.toFile());
                     DigestOutputStream out =
                             new DigestOutputStream(new BufferedOutputStream(bytes, 64 << 10), MD5FileUtil.newMD5())) {
-                content.writeTo(out::write);
+                long[] unsynced = {0};
+                content.writeTo((part, from, length) -> {
+                    out.write(part, from, length);
+                    unsynced[0] += length;
+                    if (unsynced[0] >= SYNC_BYTES) {
+                        bytes.getFD().sync();
+                        unsynced[0] = 0;
+                    }
+                });
                 out.flush();
                 bytes.getFD().sync();
                 digest = MD5Hash.newInstance(out.getMessageDigest().digest());

@@ -1,6 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
-import io.ringrift.agent.state.backup.SlowSteps;
+import io.ringrift.agent.state.model.SlowSteps;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;

@@ -1,5 +1,7 @@
 package io.ringrift.agent.ratis.transport;
 
+import io.ringrift.agent.ratis.storage.SnapshotArchive;
+import io.ringrift.agent.ratis.storage.SnapshotFiles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.UUID;
@@ -32,7 +34,11 @@ final class SnapshotSender {
         FollowerInfo follower = appender.getFollower();
         try {
             String id = UUID.randomUUID().toString();
-            for (InstallSnapshotRequestProto part : appender.newInstallSnapshotRequests(id, snapshot)) {
+            SnapshotArchive.Transfer transfer = ((SnapshotFiles)
+                            appender.getServer().getStateMachine().getStateMachineStorage())
+                    .transfer(snapshot);
+            for (InstallSnapshotRequestProto part : appender.newInstallSnapshotRequests(id, transfer.whole())) {
+                transfer.progress().run();
                 follower.updateLastRpcSendTime(false);
                 InstallSnapshotReplyProto reply = rpc.installSnapshot(part);
                 follower.updateLastRpcResponseTime();

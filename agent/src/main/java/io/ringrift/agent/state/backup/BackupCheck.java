@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.backup;
 
+import io.ringrift.agent.state.codec.Checksums;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkHistory;
@@ -13,8 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.zip.CRC32;
-import java.util.zip.CRC32C;
 
 /**
  * Finds rows that no state can hold, though their checksum is right. Voters would fail on them with every replay of
@@ -29,6 +28,7 @@ final class BackupCheck {
 
     private static final int MAX_ATTEMPT = 1 << 30;
     private static final int ID_OF_WORK = -1;
+    private static final String SEQUENCE = "the number of a work item";
 
     private final long maxHeapBytes;
     private final LongStream.Builder keys = LongStream.builder();
@@ -36,6 +36,9 @@ final class BackupCheck {
     private final LongStream.Builder dependencies = LongStream.builder();
     private final LongStream.Builder types = LongStream.builder();
     private boolean active = true;
+
+    /** Those of the first part and of the finished items behind it. */
+    private final LongStream.Builder allSequences = LongStream.builder();
 
     /** @param maxHeapBytes nothing is checked of a backup that takes more */
     BackupCheck(long maxHeapBytes) {
@@ -60,9 +63,7 @@ final class BackupCheck {
             return;
         }
         for (WorkItem item : items) {
-            if (!isPossible(item)) {
-                throw Decoder.malformed("work item number " + item.sequence() + " contradicts itself");
-            }
+            require(item, isPossible(item));
             keys.add(hash(ID_OF_WORK, item.id()));
             sequences.add(item.sequence());
             types.add(hash(ID_OF_WORK, item.type()));
@@ -76,12 +77,32 @@ final class BackupCheck {
             return 0;
         }
         long[] known = distinct(keys, "a key, work item, job or lock");
-        distinct(sequences, "the number of a work item");
+        Arrays.stream(distinct(sequences, SEQUENCE)).forEach(allSequences);
         long unknown = dependencies
                 .build()
                 .filter(id -> Arrays.binarySearch(known, id) < 0)
                 .count();
         return unknown * UNKNOWN_DEPENDENCY_BYTES;
+    }
+
+    /**
+     * Checks a finished item from behind the first part. Call it after {@link #finish}.
+     *
+     * @param counter the number that the next new item will have at least
+     */
+    void finished(WorkItem item, long counter) throws IOException {
+        require(item, isPossible(item) && item.sequence() <= counter);
+        allSequences.add(item.sequence());
+    }
+
+    void endOfFinished() throws IOException {
+        distinct(allSequences, SEQUENCE);
+    }
+
+    static void require(WorkItem item, boolean isSound) throws IOException {
+        if (!isSound) {
+            throw Decoder.malformed("work item number " + item.sequence() + " contradicts itself");
+        }
     }
 
     /** The heap that the index of the work types takes. Call it once, at the end. */
@@ -121,13 +142,7 @@ final class BackupCheck {
         return sorted;
     }
 
-    /** Two checksums with different polynomials make 64 bits, so two keys of a backup practically never collide. */
     private static long hash(int table, String key) {
-        byte[] bytes = (table + "/" + key).getBytes(StandardCharsets.UTF_8);
-        CRC32 high = new CRC32();
-        CRC32C low = new CRC32C();
-        high.update(bytes);
-        low.update(bytes);
-        return high.getValue() << 32 | low.getValue();
+        return Checksums.of((table + "/" + key).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -14,8 +14,12 @@ public final class BackupContent {
      * @throws IOException if it is damaged, or no backup
      */
     public static boolean verify(Source packed) throws IOException {
-        var reader = new BackupCopy(packed, new Encoder((bytes, from, length) -> {}), 1, BackupCheck.none());
+        BackupFile file = BackupFile.open(packed);
+        var reader = new BackupCopy(file.heapPart(), new Encoder((bytes, from, length) -> {}), 1, BackupCheck.none());
         while (reader.copyNext()) {}
-        return reader.heapBytes() > 0;
+        // Unpacking may stop before it has seen the empty piece that ends the first part.
+        while (file.heapPart().read(new byte[1], 0, 1) > 0) {}
+        while (file.nextFinished().isPresent()) {}
+        return reader.heapBytes() > 0 || file.finished().bytes() > 0;
     }
 }

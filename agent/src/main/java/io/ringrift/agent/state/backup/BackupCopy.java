@@ -19,7 +19,7 @@ final class BackupCopy {
     private static final int MAX_HEAD = 1 << 20;
 
     /** The largest row is a work item with the configuration of one request and the result of another. */
-    private static final int MAX_ROW = 4 << 20;
+    static final int MAX_ROW = 4 << 20;
 
     private static final int KEPT_BYTES = 256 << 10;
     private static final int ROW_OVERHEAD = 64;
@@ -49,7 +49,7 @@ final class BackupCopy {
         this.check = check;
         in.refusingUnknownFields();
         in.beginRow(MAX_HEAD);
-        StateImage.Head head = StateImage.readHead(in, Formats.NEWEST);
+        StateImage.Head head = StateImage.readHead(in, Formats.NEWEST_IN_HEAP);
         version = head.version();
         takenMillis = head.image().nowMillis();
         tables = kept.rows(version);

@@ -117,7 +117,7 @@ final class EarlyRestore {
         Decoder in = new Decoder(buffer, at, end);
         int from = at;
         try {
-            while (rows.readNext(in, Formats.NEWEST)) {
+            while (rows.readNext(in, Formats.NEWEST_IN_HEAP)) {
                 at = in.position();
                 // The state's estimate leaves out some texts, which a backup can make as long as it likes.
                 rows.keepAtMost(unpackedBytes > maxHeapBytes ? 0 : maxHeapBytes);

@@ -31,11 +31,13 @@ public final class RestorePlan {
     private final long counter;
     private final int version;
     private final RestoreNeeds needs;
+    private final BackupCheck check;
     private Optional<Backup> copy = Optional.empty();
     private byte[] unsent = new byte[0];
     private boolean ended;
 
-    private RestorePlan(Queue<byte[]> upload, long counter, BackupCopy survey, RestoreNeeds needs) {
+    private RestorePlan(Queue<byte[]> upload, long counter, BackupCopy survey, RestoreNeeds needs, BackupCheck check) {
+        this.check = check;
         this.upload = upload;
         this.counter = counter;
         this.version = survey.version();
@@ -60,7 +62,7 @@ public final class RestorePlan {
         while (survey.copyNext()) {
             RestoreNeeds soFar = new RestoreNeeds(0, unpacked[0], survey.heapBytes(), 0);
             if (soFar.isBeyondEveryLimit()) {
-                return new RestorePlan(upload, 0, survey, soFar);
+                return new RestorePlan(upload, 0, survey, soFar, check);
             }
         }
         out.finish();
@@ -70,7 +72,8 @@ public final class RestorePlan {
         long packed = new RestoreNeeds(uploaded, unpacked[0], heap, 0).fits(room)
                 ? Math.max(uploaded, packedBytes(copy(Pieces.source(parts), counter)))
                 : Math.max(uploaded, Math.min(unpacked[0], uploaded * 3 / 2));
-        return new RestorePlan(upload, counter, survey, new RestoreNeeds(packed, unpacked[0], heap, check.typeBytes()));
+        return new RestorePlan(
+                upload, counter, survey, new RestoreNeeds(packed, unpacked[0], heap, check.typeBytes()), check);
     }
 
     /**
@@ -100,6 +103,14 @@ public final class RestorePlan {
             bytes += part.length;
         }
         return bytes;
+    }
+
+    BackupCheck check() {
+        return check;
+    }
+
+    long counter() {
+        return counter;
     }
 
     public RestoreNeeds needs() {

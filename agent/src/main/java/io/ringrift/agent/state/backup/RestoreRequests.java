@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
 import java.util.Optional;
@@ -21,9 +22,14 @@ public final class RestoreRequests {
         return withKey(KEY_PREFIX + id + "-" + number, piece);
     }
 
+    public static StateRequest finishedPiece(RoomCommands.RestoreFinished piece) {
+        return withKey(KEY_PREFIX + piece.id() + "-finished-" + piece.piece(), piece);
+    }
+
     /** Whether it is an announcement or a piece. */
     public static boolean isStep(StateRequest request) {
         return request.command() instanceof Command.RestorePiece
+                || request.command() instanceof RoomCommands.RestoreFinished
                 || (request.command() instanceof Command.Tick
                         && request.once().orElse(null) instanceof Once.Key key
                         && key.key().startsWith(KEY_PREFIX));

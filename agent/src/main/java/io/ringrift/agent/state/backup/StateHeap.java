@@ -1,6 +1,8 @@
 package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.DeferredBytes;
+import io.ringrift.agent.state.finished.Archive;
+import io.ringrift.agent.state.model.RoomCommands;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -10,6 +12,7 @@ import java.util.WeakHashMap;
  * with different heaps still make the same state. Thread-safe.
  */
 public final class StateHeap {
+    private final long heapBytes;
     private final VoterMemory empty;
     private final Runnable awaitSnapshot;
 
@@ -18,6 +21,7 @@ public final class StateHeap {
 
     /** @param awaitSnapshot returns when no snapshot is being written */
     public StateHeap(long heapBytes, Runnable awaitSnapshot) {
+        this.heapBytes = heapBytes;
         this.empty = VoterMemory.of(heapBytes, 0);
         this.awaitSnapshot = awaitSnapshot;
     }
@@ -32,6 +36,16 @@ public final class StateHeap {
      */
     public long spareBytes(long held) {
         return empty.capacity() / 4 * 3 - held - empty.largestUpload();
+    }
+
+    /** What this voter has for finished work, if its volume has room for so many bytes. */
+    public RoomCommands.Limit finishedRoom(long diskBytes) {
+        return StateMemory.finishedRoom(heapBytes, diskBytes);
+    }
+
+    /** How many bytes of finished work are written at once. A few such batches are in the heap until then. */
+    public long batchBytes() {
+        return Math.min(Archive.BATCH_BYTES, heapBytes / 60);
     }
 
     /** Whether any snapshot fits beside what is held. It can contain a state and a compressed backup. */

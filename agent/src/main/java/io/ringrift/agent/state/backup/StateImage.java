@@ -7,6 +7,9 @@ import io.ringrift.agent.state.codec.NewerFormatException;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.dedup.Deduplicator;
+import io.ringrift.agent.state.finished.Archive;
+import io.ringrift.agent.state.finished.FinishedItem;
+import io.ringrift.agent.state.finished.FinishedRows;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
@@ -38,11 +41,11 @@ public record StateImage(
     record Head(int version, StateImage image) {}
 
     /** Captures a snapshot without its checksum. It is encoded later, while the state goes on changing. */
-    public DeferredBytes snapshot() {
-        return DeferredBytes.of(out -> write(out, tables.limit(), true));
+    public DeferredBytes snapshot(Encoder.Each<FinishedItem> finished) {
+        return DeferredBytes.of(out -> write(out, tables.limit(), true, finished));
     }
 
-    /** Captures a backup in the same way. It has no limit, because that belongs to the voters. */
+    /** Captures a backup in the same way. It has no limit, because that belongs to the voters, and no archive. */
     public static DeferredBytes backup(Tables tables, long nowMillis) {
         StateImage image = new StateImage(
                 0,
@@ -54,7 +57,7 @@ public record StateImage(
                 EntryKinds.FIRST,
                 false,
                 tables);
-        return DeferredBytes.of(out -> image.write(out, Budget.MAX_BYTES, false));
+        return DeferredBytes.of(out -> image.write(out, Budget.MAX_BYTES, false, FinishedRows::writeWhole));
     }
 
     /**
@@ -63,8 +66,9 @@ public record StateImage(
      * @param newest the highest version that may come
      * @throws IOException if it is damaged, or no snapshot
      */
-    public static StateImage read(Decoder in, int newest) throws IOException {
+    public static StateImage read(Decoder in, int newest, Archive archive) throws IOException {
         Head head = readHead(in, newest);
+        head.image().tables().work.use(archive);
         for (TableReader table : head.image().tables().rows(head.version())) {
             table.head().read(in);
             for (long left = in.number(); left > 0; left--) {
@@ -77,7 +81,8 @@ public record StateImage(
 
     /** Reads an unpacked backup, and fails if it is beyond the limits. */
     static Tables readBackup(Source source, Backup.Limits limits) throws IOException {
-        Tables tables = read(new Decoder(source), limits.version()).tables();
+        Tables tables =
+                read(new Decoder(source), limits.version(), Archive.inHeap()).tables();
         limits.requireState(tables.bytes());
         return tables;
     }
@@ -107,7 +112,8 @@ public record StateImage(
     }
 
     /** Uses the lowest version that can hold all of it. */
-    private void write(Encoder out, long limit, boolean withCordons) throws IOException {
+    private void write(Encoder out, long limit, boolean withCordons, Encoder.Each<FinishedItem> finished)
+            throws IOException {
         int ofLimit = limit == Budget.MAX_BYTES ? Formats.PLAIN : Formats.LEASES;
         int version = Math.max(ofLimit, Math.max(tables.version(withCordons), deduplicator.version()));
         out.tag(version).number(epoch).optional(holder).number(nowMillis).texts(down);
@@ -116,6 +122,6 @@ public record StateImage(
         if (version > Formats.PLAIN) {
             out.number(limit).flag(begun);
         }
-        tables.write(out, version, withCordons);
+        tables.write(out, version, withCordons, finished);
     }
 }

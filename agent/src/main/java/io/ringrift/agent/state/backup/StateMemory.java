@@ -1,6 +1,8 @@
 package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.RoomCommands;
+import io.ringrift.agent.state.model.SweepLimits;
 
 /** How much of the replicated state a heap has room for. Pure. */
 public final class StateMemory {
@@ -11,6 +13,17 @@ public final class StateMemory {
 
     /** The agent itself, and the pieces of a backup on their way into the log. */
     private static final long RESERVED = 12 * MIB;
+
+    /** What an agent with a full state needs beside the index of finished work. */
+    private static final long FOR_THE_REST = 64 * MIB;
+
+    /** Searches scan the index with the state's lock, and this keeps them within milliseconds. */
+    private static final long LARGEST_INDEX = 64 * MIB;
+
+    /** One sweep a minute keeps its record for three days. */
+    private static final int MORE_RECORDS = 5_000;
+
+    private static final long FOR_MORE_RECORDS = 96 * MIB;
 
     private StateMemory() {}
 
@@ -27,6 +40,17 @@ public final class StateMemory {
     public static long capacityBytes(long heapBytes) {
         // An eighth of the heap is the young generation.
         return Math.max(MIB, heapBytes / 8 * 7 - RESERVED - 2L * logSegmentBytes(heapBytes));
+    }
+
+    /**
+     * What a voter has for finished work.
+     *
+     * @param diskBytes what its volume has room for
+     */
+    public static RoomCommands.Limit finishedRoom(long heapBytes, long diskBytes) {
+        long spare = Math.clamp((heapBytes - FOR_THE_REST) / 2, 0, Math.min(heapBytes / 4, LARGEST_INDEX));
+        int records = heapBytes >= FOR_MORE_RECORDS ? MORE_RECORDS : SweepLimits.CURRENT.maxRecords();
+        return new RoomCommands.Limit(diskBytes, Math.max(roomBytes(heapBytes) / 8, spare), records);
     }
 
     /** The size of a file of Raft's log. The last two are cached in the heap, so the smallest heaps get small ones. */

@@ -5,6 +5,7 @@ import io.ringrift.agent.state.model.Answer.JobState;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,13 +74,15 @@ final class BriefAnswers {
     }
 
     private static WorkItem whole(WorkItem item, Tables tables) {
-        Optional<WorkItem> present = tables.work.find(item.id()).filter(found -> found.sequence() == item.sequence());
-        Optional<WorkItem> unchanged = present.filter(found -> found.status() == item.status()
-                && found.attempt() == item.attempt()
-                && found.changedMillis() == item.changedMillis());
+        Optional<WorkSummary> same = tables.work.find(item.id()).filter(found -> found.sequence() == item.sequence());
+        boolean isUnchanged = same.filter(found -> found.status() == item.status()
+                        && found.attempt() == item.attempt()
+                        && found.changedMillis() == item.changedMillis())
+                .isPresent();
+        Optional<WorkItem> present = same.map(found -> tables.work.read(found, isUnchanged));
         return item.with(
                 or(item.config(), EMPTY, present.map(WorkItem::config)),
-                or(item.outcome(), NOTHING, unchanged.map(WorkItem::outcome)));
+                or(item.outcome(), NOTHING, isUnchanged ? present.map(WorkItem::outcome) : Optional.empty()));
     }
 
     private static Job whole(Job job, Tables tables) {

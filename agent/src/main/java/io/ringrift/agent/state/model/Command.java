@@ -15,7 +15,14 @@ public sealed interface Command {
 
     /** A read that no release puts into the log. */
     sealed interface Overview extends Read
-            permits WatchKeys, GetNode, ListNodes, CountTypes, QueueQuery, SweepCommands.Get, SweepCommands.Search {}
+            permits WatchKeys,
+                    GetNode,
+                    ListNodes,
+                    CountTypes,
+                    QueueQuery,
+                    RoomCommands.CountWaiting,
+                    SweepCommands.Get,
+                    SweepCommands.Search {}
 
     /** A change of the queue that needs {@link EntryKinds#SWEEPS}. */
     sealed interface QueueChange extends Command
@@ -37,6 +44,10 @@ public sealed interface Command {
                     QueueCommands.Explain,
                     QueueCommands.ReadAsWorker,
                     QueueCommands.ListOutside {}
+
+    /** One of the {@link RoomCommands} that change the state. */
+    sealed interface OnRoom extends Command
+            permits RoomCommands.Limit, RoomCommands.Forget, RoomCommands.Withhold, RoomCommands.RestoreFinished {}
 
     /** One of the {@link SweepCommands}. */
     sealed interface OnSweeps extends Command

@@ -26,12 +26,21 @@ public final class Formats {
     /** Says that the rules of {@link EntryKinds#SAFE_RESULTS} apply, and adds its fields. */
     public static final int SAFE_RESULTS = 6;
 
-    public static final int NEWEST = SAFE_RESULTS;
+    /** Adds the finished work of {@link EntryKinds#ARCHIVE}: behind a snapshot's tables, and around a backup. */
+    public static final int ARCHIVE = 7;
+
+    public static final int NEWEST = ARCHIVE;
+
+    /** The newest version of the part of a backup that is held in the heap. */
+    public static final int NEWEST_IN_HEAP = SAFE_RESULTS;
 
     private Formats() {}
 
     /** The highest version that an agent reads, given the highest kind of entry that it reads. */
     public static int readBy(int entryKind) {
+        if (entryKind >= EntryKinds.ARCHIVE) {
+            return ARCHIVE;
+        }
         if (entryKind >= EntryKinds.SAFE_RESULTS) {
             return SAFE_RESULTS;
         }
@@ -48,7 +57,7 @@ public final class Formats {
     }
 
     /** The lowest kind of entry whose readers also read this version. */
-    static int firstKindReading(int version) {
+    public static int firstKindReading(int version) {
         int kind = EntryKinds.FIRST;
         while (kind < EntryKinds.NEWEST && readBy(kind) < version) {
             kind++;

@@ -26,8 +26,8 @@ public final class QueueCommands {
             return submitter.isEmpty() ? ALL : new Scope(Set.of(), Optional.of(submitter));
         }
 
-        public boolean contains(WorkItem item) {
-            return contains(item.type(), item.timeline().submitter());
+        public boolean contains(WorkSummary item) {
+            return contains(item.type(), item.submitter());
         }
 
         public boolean contains(Sweep sweep) {
@@ -77,7 +77,7 @@ public final class QueueCommands {
             return new Filter(prefix, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
-        public boolean matches(WorkItem item) {
+        public boolean matches(WorkSummary item) {
             return item.id().startsWith(prefix)
                     && (type.isEmpty() || type.get().equals(item.type()))
                     && (status.isEmpty() || status.get() == item.status())
@@ -108,7 +108,7 @@ public final class QueueCommands {
         RETRY,
         DELETE,
         ACKNOWLEDGE,
-        /** Somebody waits for these very items, so they get room before the others. */
+        /** Only stored logs and 0.11.0 have it. It gave these items room before the others. */
         AWAIT
     }
 

@@ -7,6 +7,7 @@ import io.ringrift.agent.state.timeline.Timeline;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +47,7 @@ public record WorkItem(
         Timeline timeline,
         String sweep,
         long number)
-        implements WorkItemBuilder.With {
+        implements WorkItemBuilder.With, WorkSummary {
 
     /** In the order of their numbers on the log. */
     public enum Status {
@@ -68,10 +69,12 @@ public record WorkItem(
         }
     }
 
+    private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
     private static final int OVERHEAD = 400;
     private static final int SWEEP_OVERHEAD = 100;
 
     /** What it takes, in bytes, estimated. */
+    @Override
     public long size() {
         return OVERHEAD
                 + 2L * (id.length() + type.length())
@@ -82,8 +85,44 @@ public record WorkItem(
                 + (isOfSweep() ? SWEEP_OVERHEAD + sweep.length() : 0);
     }
 
-    public boolean isOfSweep() {
-        return !sweep.isEmpty();
+    /** What it takes on the disk, estimated. Its sweep and its hold may change there, so they do not count. */
+    public long storedBytes() {
+        return withSweep("").with(Reading.NONE).size() - OVERHEAD;
+    }
+
+    @Override
+    public long documentBytes() {
+        return (long) config.length + outcome.length;
+    }
+
+    @Override
+    public boolean hasConfig(byte[] other) {
+        return Arrays.equals(config, other);
+    }
+
+    @Override
+    public String submitter() {
+        return timeline.submitter();
+    }
+
+    @Override
+    public long endNumber() {
+        return timeline.endNumber();
+    }
+
+    @Override
+    public long holdMillis() {
+        return timeline.holdMillis();
+    }
+
+    @Override
+    public List<String> dependsOn() {
+        return lease.dependsOn();
+    }
+
+    /** Whether an ended item of a sweep has an outcome that is worth a default hold. */
+    public boolean isWorthHolding() {
+        return status == Status.FAILED || (status == Status.COMPLETED && !Arrays.equals(outcome, NOTHING));
     }
 
     /** Begins a pending item that has nothing in any field. */
@@ -92,6 +131,7 @@ public record WorkItem(
     }
 
     /** Names the present claim, or the last one: no two claims of one piece of work have the same. */
+    @Override
     public int attempt() {
         return attempts + lease.untaken();
     }
@@ -109,6 +149,10 @@ public record WorkItem(
     /** Whether nothing has to happen before it can be claimed. */
     public boolean isReady() {
         return lease.notBeforeMillis() == 0 && lease.dependsOn().isEmpty();
+    }
+
+    public boolean isClaimable() {
+        return status == Status.PENDING && isReady();
     }
 
     /** Whether it has failed before, and fails for good if its next attempt does. */
@@ -234,7 +278,7 @@ public record WorkItem(
         WorkLease fresh =
                 lease.reset().plusUntaken(attempts).withDependsOn(dependsOn).withNotBeforeMillis(notBefore);
         Reading reading = timeline.reading();
-        return with(Status.PENDING, 0, claimant, now, 0, "null".getBytes(StandardCharsets.US_ASCII), fresh)
+        return with(Status.PENDING, 0, claimant, now, 0, NOTHING, fresh)
                 .with(reading.isByDefault() ? timeline.withHoldMillis(reading.untilReadMillis()) : timeline);
     }
 
@@ -260,14 +304,6 @@ public record WorkItem(
 
     public WorkItem with(Reading other) {
         return with(timeline.withReading(other.equals(Reading.NONE) ? Reading.NONE : other));
-    }
-
-    /** Continues a sentence about an item or result for which unread results leave no room, and names the ways out. */
-    public String whyItWaitsForRoom() {
-        String selection = isOfSweep() ? "--sweep " + sweep : "--type " + type;
-        return "waits for room until earlier results have been read. Read them (ringrift work results --collect "
-                + selection + "), give them up (ringrift work release " + selection
-                + "), or give the agents more memory";
     }
 
     public WorkItem with(WorkLease other) {

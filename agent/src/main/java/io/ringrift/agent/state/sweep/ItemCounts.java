@@ -4,7 +4,7 @@ import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.Sweep.Gone;
 import io.ringrift.agent.state.model.SweepBuilder;
 import io.ringrift.agent.state.model.SweepLimits;
-import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.OptionalLong;
 
 /** Keeps a record's counts so that each number counts once, however often its item goes and is added again. */
@@ -26,10 +26,9 @@ public final class ItemCounts {
                 .build();
     }
 
-    static Sweep afterForgetting(Sweep sweep, WorkItem item, long counter, boolean expired, SweepLimits limits) {
+    static Sweep afterForgetting(Sweep sweep, WorkSummary item, long counter, boolean expired, SweepLimits limits) {
         Gone gone = sweep.gone()
-                .withEndNumber(
-                        Math.max(sweep.gone().endNumber(), item.timeline().endNumber()))
+                .withEndNumber(Math.max(sweep.gone().endNumber(), item.endNumber()))
                 .withCounter(counter);
         return switch (item.status()) {
             case COMPLETED ->
@@ -39,12 +38,12 @@ public final class ItemCounts {
         };
     }
 
-    static Sweep afterDeleting(Sweep sweep, WorkItem item, SweepLimits limits) {
+    static Sweep afterDeleting(Sweep sweep, WorkSummary item, SweepLimits limits) {
         return toRunAgain(sweep, item, limits)
                 .withGone(sweep.gone().withDeleted(sweep.gone().deleted() + 1));
     }
 
-    private static Sweep toRunAgain(Sweep sweep, WorkItem item, SweepLimits limits) {
+    private static Sweep toRunAgain(Sweep sweep, WorkSummary item, SweepLimits limits) {
         return sweep.withCompletedOrKept(sweep.completedOrKept().minus(item.number(), limits.maxRanges()));
     }
 

@@ -25,7 +25,6 @@ public final class SweepRoom {
     private final Budget budget;
     private final LongSupplier freeForWork;
     private final Predicate<String> waitsForReader;
-    private long now;
 
     /** @param waitsForReader whether a sweep is behind under the rules in force */
     public SweepRoom(
@@ -41,11 +40,6 @@ public final class SweepRoom {
         this.freeForWork = freeForWork;
     }
 
-    /** The state's time, by which collectors count as present or not. */
-    public void advance(long millis) {
-        now = millis;
-    }
-
     /** Whether these items of one sweep can become pending. */
     public boolean fits(Collection<WorkItem> items) {
         WorkItem first = items.iterator().next();
@@ -55,7 +49,7 @@ public final class SweepRoom {
         boolean isExplicit = hasHold && !first.timeline().reading().isByDefault();
         int percent = isExplicit ? limits.get().heldItemPercent() : limits.get().itemPercent();
         boolean mayBorrow = usage.itemBytes + more <= limits.get().smallSweepBytes()
-                || (items.size() == 1 && (usage.itemBytes == 0 || (hasHold && isNext(usage, first))));
+                || (items.size() == 1 && (usage.itemBytes == 0 || (hasHold && usage.isNext(first))));
         return isWithinShare(usage.itemBytes, more, percent) || (mayBorrow && more <= withLoan());
     }
 
@@ -64,75 +58,14 @@ public final class SweepRoom {
         return more <= Math.max(free(), Math.min(limits.get().smallResultBytes(), withLoan()));
     }
 
-    /** Whether an item that has ended without a hold can get one again. */
-    public boolean mayHoldAgain(WorkItem ended) {
-        SweepUsage usage = table.usage(ended.sweep());
-        return resultFits(usage, ended.outcome().length)
-                && isWithinShare(usage.itemBytes, ended.size(), limits.get().heldItemPercent());
-    }
-
-    /**
-     * Whether an item keeps its hold if it ends with a result of this size. A collector that reads in order frees nothing
-     * until it has the first results, so those may borrow.
-     */
-    public boolean keepsHold(WorkItem item, long bytes) {
-        SweepUsage usage = table.usage(item.sweep());
-        if (resultFits(usage, bytes)) {
-            return true;
-        }
-        if (bytes > withLoan()) {
-            return false;
-        }
-        long position = usage.withHold.isEmpty()
-                ? 1
-                : item.number() - usage.withHold.first().number() + 1;
-        boolean isNeededSoon =
-                position <= Math.max(1, withLoan() * limits.get().resultPercent() / 100 / Math.max(1, bytes));
-        return bytes <= limits.get().smallResultBytes()
-                || (isRead(item.sweep()) && (usage.held.isEmpty() || isNeededSoon));
-    }
-
-    /**
-     * Whether a result stays at its worker for now. It does only while a collector is there, and can make room without
-     * this result and without this worker.
-     *
-     * @param proposedBytes the results that are on their way through the log
-     */
-    public boolean mustWait(WorkItem item, long bytes, long proposedBytes) {
-        SweepUsage usage = table.usage(item.sweep());
-        if (item.timeline().holdMillis() == 0 || bytes <= limits.get().smallResultBytes() || !isRead(item.sweep())) {
-            return false;
-        }
-        WorkItem next = usage.withHold.first();
-        boolean needsWorker = next.status() == WorkItem.Status.PENDING && next.isReady();
-        return (!usage.held.isEmpty() || proposedBytes > 0)
-                && !isNext(usage, item)
-                && !needsWorker
-                && !keepsHold(item, bytes + proposedBytes);
-    }
-
-    /** Whether another result like the sweep's latest would exceed its share. */
-    public boolean isBehind(String name) {
-        SweepUsage usage = table.usage(name);
-        return !usage.withHold.isEmpty()
-                && !resultFits(usage, table.find(name).map(Sweep::resultBytes).orElse(0L));
-    }
-
-    /** Whether a collector that reads in order waits for this item. */
-    public boolean isAwaited(WorkItem item) {
-        SweepUsage usage = table.usage(item.sweep());
-        return isRead(item.sweep())
-                && (usage.held.isEmpty() || item.number() < usage.held.first().number());
-    }
-
     public SweepCommands.Progress progress(Sweep sweep, long at) {
         SweepUsage usage = table.usage(sweep.name());
         return new SweepCommands.Progress(
                 sweep,
                 usage.byStatus(),
-                usage.held.size(),
+                usage.held.size() + usage.archivedHolds,
                 usage.bytes,
-                usage.pinnedBytes(),
+                usage.pinnedBytes() + usage.archivedHeldBytes,
                 sweep.readUntilMillis() > at,
                 waitsForReader.test(sweep.name()));
     }
@@ -168,21 +101,7 @@ public final class SweepRoom {
                 + release + "`ringrift work delete --sweep " + first + "` deletes its items.";
     }
 
-    /** Whether somebody collects the sweep now. */
-    public boolean isRead(String name) {
-        return table.find(name).filter(sweep -> sweep.readUntilMillis() > now).isPresent();
-    }
-
-    private static boolean isNext(SweepUsage usage, WorkItem item) {
-        return usage.withHold.isEmpty()
-                || item.number() <= usage.withHold.first().number();
-    }
-
-    private boolean resultFits(SweepUsage usage, long bytes) {
-        return isWithinShare(usage.resultBytes, bytes, limits.get().resultPercent());
-    }
-
-    private boolean isWithinShare(long taken, long more, int percent) {
+    public boolean isWithinShare(long taken, long more, int percent) {
         return (taken + more) * 100 <= (free() + taken) * percent;
     }
 

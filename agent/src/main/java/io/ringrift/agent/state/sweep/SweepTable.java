@@ -3,6 +3,7 @@ package io.ringrift.agent.state.sweep;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepLimits;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,15 +72,17 @@ public final class SweepTable {
         return empty.isEmpty() ? Optional.empty() : Optional.of(empty.first());
     }
 
-    /** The record that is missed least: one without items, or else the oldest that has nothing pinned. */
+    /** The record that is missed least: one without items, or else the oldest that has nothing pinned in the heap, if possible without holds. */
     public Optional<Sweep> nextToDrop() {
         return oldestEmpty()
                 .or(() -> all().stream()
                         .filter(sweep -> pinnedBytes(sweep.name()) == 0)
-                        .min(BY_CHANGE));
+                        .min(Comparator.comparing(
+                                        (Sweep sweep) -> usage(sweep.name()).hasHolds())
+                                .thenComparing(BY_CHANGE)));
     }
 
-    public void link(WorkItem item) {
+    public void link(WorkSummary item) {
         if (item.isOfSweep()) {
             SweepUsage usage = usages.computeIfAbsent(item.sweep(), name -> new SweepUsage());
             usage.count(item, 1);
@@ -89,7 +92,7 @@ public final class SweepTable {
         }
     }
 
-    public void unlink(WorkItem item) {
+    public void unlink(WorkSummary item) {
         if (item.isOfSweep()) {
             SweepUsage usage = usages.get(item.sweep());
             usage.count(item, -1);
@@ -120,12 +123,12 @@ public final class SweepTable {
      * @param counter the value of the end counter
      * @param expired whether its retention was over, so that a submitter expects it to run again
      */
-    public void noteForgotten(WorkItem item, long counter, boolean expired, long now) {
+    public void noteForgotten(WorkSummary item, long counter, boolean expired, long now) {
         change(item, now, sweep -> ItemCounts.afterForgetting(sweep, item, counter, expired, limits.get()));
     }
 
     /** Whoever deletes the last item frees the name. */
-    public void noteDeleted(WorkItem item, long now) {
+    public void noteDeleted(WorkSummary item, long now) {
         change(item, now, sweep -> ItemCounts.afterDeleting(sweep, item, limits.get()));
         if (item.isOfSweep() && itemCount(item.sweep()) == 0) {
             remove(item.sweep());
@@ -146,11 +149,11 @@ public final class SweepTable {
                 .forEach(sweep -> noteReader(sweep.name(), now));
     }
 
-    SweepUsage usage(String name) {
+    public SweepUsage usage(String name) {
         return usages.getOrDefault(name, unused);
     }
 
-    private void change(WorkItem item, long now, UnaryOperator<Sweep> change) {
+    private void change(WorkSummary item, long now, UnaryOperator<Sweep> change) {
         if (item.isOfSweep()) {
             find(item.sweep()).ifPresent(sweep -> put(change.apply(sweep).withChangedMillis(now)));
         }

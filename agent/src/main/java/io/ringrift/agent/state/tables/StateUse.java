@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.tables;
 
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -16,7 +17,20 @@ import java.util.Map;
  * @param restoringBytes the pieces of a restore that is under way
  */
 public record StateUse(
-        long bytes, long limitBytes, Map<Status, Long> work, boolean unused, long heapBytes, long restoringBytes) {
+        long bytes,
+        long limitBytes,
+        Map<Status, Long> work,
+        boolean unused,
+        long heapBytes,
+        long restoringBytes,
+        Finished finished) {
+    /**
+     * The finished work on the disk.
+     *
+     * @param ownRoom what this voter has for it; the smallest voter's sets the limit
+     */
+    public record Finished(long items, long bytes, long limitBytes, RoomCommands.Limit ownRoom) {}
+
     public StateUse {
         work = Collections.unmodifiableMap(new EnumMap<>(work));
     }

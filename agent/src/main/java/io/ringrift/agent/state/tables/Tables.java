@@ -2,17 +2,22 @@ package io.ringrift.agent.state.tables;
 
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.finished.FinishedIndex;
+import io.ringrift.agent.state.finished.FinishedItem;
+import io.ringrift.agent.state.finished.Usage;
 import io.ringrift.agent.state.jobs.JobTable;
 import io.ringrift.agent.state.kv.KeyValues;
 import io.ringrift.agent.state.locks.Locks;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Cordon;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Job;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.room.RoomPlanner;
 import io.ringrift.agent.state.sweep.SweepTable;
 import io.ringrift.agent.state.work.WorkQueue;
+import io.ringrift.agent.state.work.released.HeapResults;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,14 +30,14 @@ import java.util.stream.LongStream;
 public final class Tables {
     private final Budget budget = new Budget();
     public final KeyValues keys = new KeyValues(budget);
-    public final WorkQueue work = new WorkQueue(budget);
+    public final WorkQueue work = new WorkQueue(budget, HeapResults::new);
     public final JobTable jobs = new JobTable(budget);
     public final Locks locks = new Locks(budget);
 
     /** The lowest version of a snapshot that can hold all of them. @param withCordons false for a backup */
     public int version(boolean withCordons) {
         if (work.rules().recordsHistory()) {
-            return work.version();
+            return withCordons ? work.version() : Math.min(work.version(), Formats.NEWEST_IN_HEAP);
         }
         if (work.types.hasRules() || !cordons(withCordons).isEmpty()) {
             return Formats.CORDONS;
@@ -44,7 +49,7 @@ public final class Tables {
     public List<TableReader> rows(int version) {
         RowFormat format = RowFormat.of(version);
         if (version >= Formats.SWEEPS) {
-            work.retention.follow(version >= Formats.SAFE_RESULTS ? EntryKinds.SAFE_RESULTS : EntryKinds.SWEEPS);
+            work.retention.follow(Formats.firstKindReading(version));
         }
         List<TableReader> all = new ArrayList<>(List.of(
                 keys.rows(format.keys()),
@@ -60,10 +65,14 @@ public final class Tables {
         if (version >= Formats.TAGGED) {
             all.add(work.retention.sweepRows());
         }
+        if (version >= Formats.ARCHIVE) {
+            all.addAll(work.archived().rows());
+        }
         return all;
     }
 
-    public void write(Encoder out, int version, boolean withCordons) throws IOException {
+    public void write(Encoder out, int version, boolean withCordons, Encoder.Each<FinishedItem> finished)
+            throws IOException {
         RowFormat format = RowFormat.of(version);
         keys.write(out, format.keys());
         work.write(out, format.items());
@@ -78,6 +87,9 @@ public final class Tables {
         }
         if (version >= Formats.TAGGED) {
             work.retention.writeSweeps(out);
+        }
+        if (version >= Formats.ARCHIVE) {
+            work.archived().write(out, finished);
         }
     }
 
@@ -134,9 +146,15 @@ public final class Tables {
                 .min();
     }
 
-    /** @param restoringBytes the pieces of a restore that is under way */
-    public StateUse use(long restoringBytes) {
-        return new StateUse(pinned(), budget.limit(), work.counts(), isUnused(), heapBytes(), restoringBytes);
+    /**
+     * @param restoringBytes the pieces of a restore that is under way
+     * @param ownRoom what this voter has for finished work
+     */
+    public StateUse use(long restoringBytes, RoomCommands.Limit ownRoom) {
+        FinishedIndex index = work.archived().index();
+        var finished = new StateUse.Finished(
+                index.size(), index.usage().bytes(), finishedLimit().bytes(), ownRoom);
+        return new StateUse(pinned(), budget.limit(), work.counts(), isUnused(), heapBytes(), restoringBytes, finished);
     }
 
     /** Whether nothing was ever written. Even restoring an empty backup ends this: it raises the counters. */
@@ -153,6 +171,10 @@ public final class Tables {
         return budget.limit();
     }
 
+    public Usage finishedLimit() {
+        return RoomPlanner.limit(work.archived().limit(), budget.limit(), pinned());
+    }
+
     public long pinned() {
         return budget.unfinished() + budget.uncollected();
     }
@@ -160,6 +182,8 @@ public final class Tables {
     /** The limit counts {@link #bytes} alone, because the log's answers depend on it. */
     public long heapBytes() {
         return bytes()
+                + work.archived().index().usage().indexBytes()
+                + work.archived().incoming().indexBytes()
                 + (long) work.typeCount() * WorkQueue.TYPE_BYTES
                 + (long) work.sweepCount() * SweepTable.RECORD_BYTES;
     }

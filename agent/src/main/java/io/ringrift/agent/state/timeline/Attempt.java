@@ -23,6 +23,11 @@ public record Attempt(int number, String node, long startedMillis, long endedMil
         RESTORED,
         CANCELLED;
 
+        /** Whether this is one of the ways in which an eviction can look to the queue. */
+        public boolean mayBeEviction() {
+            return this == INTERRUPTED || this == NODE_LOST || this == NO_HEARTBEAT;
+        }
+
         /** Whether it does not count towards {@code max_attempts}. */
         public boolean isFree() {
             return this == INTERRUPTED || this == POSTPONED || this == RESTORED;

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param completedMillis applies to cancelled items too
  */
 public record Retention(long completedMillis, long failedMillis) {
+    /** What a state has until its leader has written the configured values. */
     public static final Retention DEFAULT =
             new Retention(Duration.ofHours(24).toMillis(), Duration.ofDays(7).toMillis());
 
@@ -28,6 +29,10 @@ public record Retention(long completedMillis, long failedMillis) {
     private static long deferred(long present, long since, long now) {
         long leftOfEarlier = Math.max(0, present - DEFERRED - since);
         return DEFERRED + now + (now - since) + leftOfEarlier;
+    }
+
+    public long of(boolean failed) {
+        return failed ? failedMillis : completedMillis;
     }
 
     public boolean isDeferred() {

@@ -11,7 +11,7 @@ import io.ringrift.agent.state.timeline.Timeline;
 import java.util.stream.Stream;
 
 /** Begins and ends attempts. After the upgrade it records each one in the item's history. */
-final class AttemptRecorder {
+public final class AttemptRecorder {
     /** After a restore, a worker without heartbeats has at least this long to report. */
     private static final long RESTORE_GRACE_MILLIS = 60_000;
 
@@ -69,8 +69,8 @@ final class AttemptRecorder {
         return end(held, after, Outcome.POSTPONED, ErrorText.cut(by.reason()), now);
     }
 
-    /** Gives back an item whose result had no room. It costs no attempt. */
-    void returnForRoom(WorkItem held, long now) {
+    /** Gives back an item whose result had no room, under the rules of stored logs. It costs no attempt. */
+    public void returnForRoom(WorkItem held, long now) {
         end(held, held.untaken(now), Outcome.POSTPONED, "its result had no room", now);
     }
 
@@ -128,7 +128,7 @@ final class AttemptRecorder {
     }
 
     /** Stores an item that may have ended. Then the work that depends on it goes on, or fails. */
-    WorkItem store(WorkItem changed, long now) {
+    public WorkItem store(WorkItem changed, long now) {
         WorkItem item = table.put(changed);
         if (item.status().isFinished()) {
             dependencies.settle(item, now);

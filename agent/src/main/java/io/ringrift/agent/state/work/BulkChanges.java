@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.sweep.SweepSearch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ final class BulkChanges {
     }
 
     Answer apply(QueueCommands.Bulk by, long now) {
-        List<WorkItem> selected = new ArrayList<>();
+        List<WorkSummary> selected = new ArrayList<>();
         List<Rejection> refused = new ArrayList<>();
         Optional<String> next = Optional.empty();
         if (by.ids().isEmpty()) {
@@ -43,9 +44,9 @@ final class BulkChanges {
         }
         // An item is younger than what it depends on. So this order retries dependencies first, and cancels dependants
         // before the end of a dependency can fail them.
-        selected.sort(Comparator.comparingLong(WorkItem::sequence));
+        selected.sort(Comparator.comparingLong(WorkSummary::sequence));
         long changed = 0;
-        for (WorkItem item : by.action() == Action.RETRY ? selected : selected.reversed()) {
+        for (WorkSummary item : by.action() == Action.RETRY ? selected : selected.reversed()) {
             try {
                 changed += change(by.action(), item, now) ? 1 : 0;
             } catch (Refused refusal) {
@@ -58,11 +59,11 @@ final class BulkChanges {
     }
 
     /** Whoever acknowledges single items collects their sweep. A delete also takes the records that have no items. */
-    private void noteSweeps(QueueCommands.Bulk by, List<WorkItem> selected, long now) {
+    private void noteSweeps(QueueCommands.Bulk by, List<WorkSummary> selected, long now) {
         if (by.action() == Action.ACKNOWLEDGE && !by.ids().isEmpty()) {
             selected.stream()
-                    .filter(WorkItem::isOfSweep)
-                    .map(WorkItem::sweep)
+                    .filter(WorkSummary::isOfSweep)
+                    .map(WorkSummary::sweep)
                     .distinct()
                     .forEach(name -> table.noteReader(name, now));
         } else if (by.action() == Action.DELETE && by.ids().isEmpty()) {
@@ -73,14 +74,13 @@ final class BulkChanges {
     }
 
     /** Selects by the filter. Returns where the next request continues. */
-    private Optional<String> select(QueueCommands.Bulk by, List<WorkItem> selected) {
+    private Optional<String> select(QueueCommands.Bulk by, List<WorkSummary> selected) {
         Filter filter = by.filter();
         if (clearsForgotten(by) && filter.status().orElse(Status.COMPLETED) == Status.COMPLETED) {
             table.ended.forgotten.clear(filter);
         }
         int examined = 0;
-        for (WorkItem item :
-                WorkSearch.range(table, filter.prefix(), by.after()).values()) {
+        for (WorkSummary item : table.range(filter.prefix(), by.after())) {
             if (filter.matches(item) && applies(by.action(), item)) {
                 selected.add(item);
             }
@@ -92,9 +92,9 @@ final class BulkChanges {
     }
 
     /** Selects by the ids. */
-    private void select(QueueCommands.Bulk by, List<WorkItem> selected, List<Rejection> refused) {
+    private void select(QueueCommands.Bulk by, List<WorkSummary> selected, List<Rejection> refused) {
         for (String id : new LinkedHashSet<>(by.ids())) {
-            Optional<WorkItem> item = table.find(id);
+            Optional<WorkSummary> item = table.summary(id);
             if (item.isPresent() && !by.filter().scope().contains(item.get())) {
                 refused.add(
                         new Rejection(id, Answer.Code.NOT_OWNER, "Work " + id + " was not submitted with this token."));
@@ -102,7 +102,7 @@ final class BulkChanges {
             }
             item.ifPresent(selected::add);
             if (item.isEmpty() && by.action() != Action.ACKNOWLEDGE && by.action() != Action.AWAIT) {
-                refused.add(rejection(id, table.ended.notFound(id)));
+                refused.add(rejection(id, table.ended.notFound(id, table.rules)));
             }
             if (clearsForgotten(by)) {
                 table.ended.forgotten.clear(id);
@@ -115,34 +115,41 @@ final class BulkChanges {
         return by.action() == Action.DELETE && by.filter().scope().equals(QueueCommands.Scope.ALL);
     }
 
-    private static boolean applies(Action action, WorkItem item) {
+    private static boolean applies(Action action, WorkSummary item) {
         return switch (action) {
-            case CANCEL -> !item.status().isFinished() && !item.lease().cancelled();
+            case CANCEL ->
+                item instanceof WorkItem inHeap
+                        && !item.status().isFinished()
+                        && !inHeap.lease().cancelled();
             case RETRY -> Dependencies.hasEndedBadly(item);
             case DELETE -> true;
-            case ACKNOWLEDGE -> item.timeline().holdMillis() > 0;
-            case AWAIT -> item.timeline().holdMillis() > 0 && !item.status().isFinished();
+            case ACKNOWLEDGE -> item.holdMillis() > 0;
+            case AWAIT -> item.holdMillis() > 0 && !item.status().isFinished();
         };
     }
 
     /** Returns whether the item differs from how it was selected. */
-    private boolean change(Action action, WorkItem selected, long now) {
-        WorkItem item = table.present(selected.id());
+    private boolean change(Action action, WorkSummary selected, long now) {
+        WorkSummary item = table.presentSummary(selected.id());
         boolean applied = applies(action, selected);
         switch (action) {
-            case CANCEL -> queue.cancel(item.id(), now);
+            case CANCEL -> {
+                if (item.status() != Status.CANCELLED) {
+                    queue.cancel(item.id(), now);
+                }
+            }
             case RETRY -> {
                 // The retry of a dependency may have included this item already.
                 if (!applied || applies(action, item)) {
                     queue.retry(item.id(), now);
                 }
             }
-            case DELETE -> queue.delete(item.id(), now);
-            case ACKNOWLEDGE -> table.put(item.with(item.timeline().withHoldMillis(0)));
+            case DELETE -> queue.remove(item.id(), now);
+            case ACKNOWLEDGE -> table.hold(item, 0, false);
             case AWAIT -> {
-                if (applied) {
+                if (applied && item instanceof WorkItem awaited) {
                     long until = now + table.rules.sweeps().readerMillis();
-                    table.put(item.with(item.timeline().reading().withAwaitedUntilMillis(until)));
+                    table.put(awaited.with(awaited.timeline().reading().withAwaitedUntilMillis(until)));
                 }
             }
         }

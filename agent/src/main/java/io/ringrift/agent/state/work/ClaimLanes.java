@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Orders the claimable items that a claim may have to skip: repeated ones, which a failing worker leaves to others, and
- * those whose submitter is behind with collecting results. Items that are skipped together share a lane, so a claim
+ * those whose results may have no room. Items that are skipped together share a lane, so a claim
  * looks only at the first item of each lane.
  */
-final class ClaimLanes {
+public final class ClaimLanes {
     private static final Comparator<WorkItem> BY_INDEX = Comparator.comparingInt((WorkItem item) -> -item.priority())
             .thenComparingLong(WorkItem::number)
             .thenComparing(UncollectedResults.BY_INDEX);
@@ -30,59 +31,28 @@ final class ClaimLanes {
     /** Counting stops here. The count only decides how many waiting claims are woken at once. */
     private static final int MAX_COUNTED = 64;
 
-    private final Holds uncollected;
-    private final Predicate<WorkItem> goesFirst;
+    private final Supplier<ResultRules> rules;
     private final Map<Key, NavigableSet<WorkItem>> lanes = new HashMap<>();
     private final Map<String, NavigableSet<WorkItem>> headsByType = new HashMap<>();
     private final NavigableSet<WorkItem> heads = new TreeSet<>(WorkIndex.BY_URGENCY);
 
-    /**
-     * @param sweep its name, or what its ids begin with if it has no record; empty for items without a hold, and for
-     *     single items with a default hold
-     * @param priority of such single items, because a reader may need a less urgent one first
-     * @param first whether its items may start although the others wait for their reader
-     */
-    private record Key(
-            String type,
-            Optional<String> sweep,
-            boolean hasRecord,
-            int attempts,
-            boolean last,
-            OptionalInt priority,
-            boolean first) {}
+    private record Key(String type, ResultRules.Lane lane, int attempts, boolean last) {}
 
-    ClaimLanes(Holds uncollected, Predicate<WorkItem> goesFirst) {
-        this.uncollected = uncollected;
-        this.goesFirst = goesFirst;
+    ClaimLanes(Supplier<ResultRules> rules) {
+        this.rules = rules;
     }
 
     private Key keyOf(WorkItem item) {
-        boolean hasHold = item.timeline().holdMillis() > 0;
-        boolean isDefaultSingle = hasDefaultHold(item) && !item.isOfSweep();
-        Optional<String> sweep = Optional.of(item)
-                .filter(any -> hasHold && !isDefaultSingle)
-                .map(any -> item.isOfSweep() ? item.sweep() : UncollectedResults.sweep(item.id()));
-        return new Key(
-                item.type(),
-                sweep,
-                hasHold && item.isOfSweep(),
-                item.attempts(),
-                item.isOnLastAttempt(),
-                isDefaultSingle ? OptionalInt.of(item.priority()) : OptionalInt.empty(),
-                goesFirst.test(item));
+        return new Key(item.type(), rules.get().laneOf(item), item.attempts(), item.isOnLastAttempt());
     }
 
     private static boolean hasDefaultHold(WorkItem item) {
         return item.timeline().holdMillis() > 0 && item.timeline().reading().isByDefault();
     }
 
-    static boolean takes(WorkItem item) {
-        return TypeIndex.isClaimable(item)
-                && (item.attempts() > 0 || item.timeline().holdMillis() > 0);
-    }
-
-    void add(WorkItem item) {
-        update(item, NavigableSet::add);
+    /** Returns whether the item belongs into a lane. */
+    boolean add(WorkItem item) {
+        return update(item, NavigableSet::add);
     }
 
     void remove(WorkItem item) {
@@ -113,12 +83,12 @@ final class ClaimLanes {
             headsOf(type).stream()
                     .filter(head -> head.attempts() == 0 && hasDefaultHold(head))
                     .map(head -> lanes.get(keyOf(head)).last())
-                    .filter(newest -> !uncollected.withholds(newest))
+                    .filter(newest -> !rules.get().withholds(newest))
                     .forEach(candidates::add);
         });
         if (claim.types().isEmpty()) {
             heads.stream()
-                    .filter(item -> open.test(item.type()) && !uncollected.withholds(item))
+                    .filter(item -> open.test(item.type()) && !rules.get().withholds(item))
                     .findFirst()
                     .ifPresent(candidates::add);
         }
@@ -126,7 +96,8 @@ final class ClaimLanes {
             boolean spared = claim.spared().contains(type);
             headsOf(type).stream()
                     .limit(open.test(type) ? Long.MAX_VALUE : 0)
-                    .filter(item -> !(spared && item.isOnLastAttempt()) && !uncollected.withholds(item))
+                    .filter(item ->
+                            !(spared && item.isOnLastAttempt()) && !rules.get().withholds(item))
                     .limit(spared ? Long.MAX_VALUE : 1)
                     .forEach(candidates::add);
         }
@@ -138,7 +109,7 @@ final class ClaimLanes {
 
     /** Counts the claimable items of this type that a claim would skip. */
     long withheld(String type, boolean spared) {
-        if (!spared && !uncollected.mayWithhold()) {
+        if (!spared && !rules.get().mayWithhold()) {
             return 0;
         }
         long withheld = 0;
@@ -146,39 +117,41 @@ final class ClaimLanes {
             NavigableSet<WorkItem> lane = lanes.get(keyOf(head));
             if (spared && head.isOnLastAttempt()) {
                 withheld += lane.size();
-            } else if (uncollected.isBehind(head)) {
+            } else if (rules.get().isBehind(head)) {
                 withheld += lane.size()
                         - lane.stream()
                                 .limit(MAX_COUNTED)
-                                .takeWhile(item -> !uncollected.withholds(item))
+                                .takeWhile(item -> !rules.get().withholds(item))
                                 .count();
             }
         }
         return withheld;
     }
 
-    /** Whether a submitter that is behind waits for a claimable item of this type. */
-    boolean hasAwaited(String type) {
-        return uncollected.mayWithhold()
-                && headsOf(type).stream().anyMatch(head -> uncollected.isBehind(head) && uncollected.isAwaited(head));
+    Stream<WorkItem> withheldHeads(String type) {
+        return headsOf(type).stream().filter(rules.get()::withholds);
     }
 
     /** The types that may have items which wait for their submitter. */
     Set<String> typesUnderPressure() {
-        return uncollected.mayWithhold() ? headsByType.keySet() : Set.of();
+        return rules.get().mayWithhold() ? headsByType.keySet() : Set.of();
     }
 
-    private NavigableSet<WorkItem> headsOf(String type) {
+    /** The first item of each lane of this type; not to be changed. */
+    public NavigableSet<WorkItem> headsOf(String type) {
         return headsByType.getOrDefault(type, Collections.emptyNavigableSet());
     }
 
-    private void update(WorkItem item, BiConsumer<NavigableSet<WorkItem>, WorkItem> change) {
-        if (!takes(item)) {
-            return;
+    private boolean update(WorkItem item, BiConsumer<NavigableSet<WorkItem>, WorkItem> change) {
+        if (!item.isClaimable()) {
+            return false;
         }
         Key key = keyOf(item);
+        if (key.attempts() == 0 && key.lane().equals(ResultRules.Lane.NONE)) {
+            return false;
+        }
         NavigableSet<WorkItem> lane = lanes.computeIfAbsent(
-                key, same -> new TreeSet<>(key.sweep().isPresent() ? BY_INDEX : WorkIndex.BY_URGENCY));
+                key, same -> new TreeSet<>(key.lane().inOrder() ? BY_INDEX : WorkIndex.BY_URGENCY));
         NavigableSet<WorkItem> ofType =
                 headsByType.computeIfAbsent(item.type(), same -> new TreeSet<>(WorkIndex.BY_URGENCY));
         if (!lane.isEmpty()) {
@@ -195,5 +168,6 @@ final class ClaimLanes {
         if (ofType.isEmpty()) {
             headsByType.remove(item.type());
         }
+        return true;
     }
 }

@@ -4,6 +4,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ final class Dependencies {
     WorkItem begin(WorkItem item, long now) {
         WorkItem begun = item;
         for (String id : item.lease().dependsOn()) {
-            WorkItem other = table.present(id);
+            WorkSummary other = table.presentSummary(id);
             if (other.status().isFinished() && !begun.status().isFinished()) {
                 begun = after(begun, other, now);
             }
@@ -51,7 +52,7 @@ final class Dependencies {
         }
     }
 
-    private static WorkItem after(WorkItem item, WorkItem ended, long now) {
+    private static WorkItem after(WorkItem item, WorkSummary ended, long now) {
         if (ended.status() == Status.COMPLETED) {
             List<String> left = item.lease().dependsOn().stream()
                     .filter(id -> !id.equals(ended.id()))
@@ -64,7 +65,7 @@ final class Dependencies {
 
     /** Makes a failed or cancelled item pending again, and with it all failed dependants that can run then. */
     Answer retry(String id, long now) {
-        WorkItem first = table.present(id);
+        WorkSummary first = table.presentSummary(id);
         if (!hasEndedBadly(first)) {
             throw WorkErrors.wrongState(first, "retried: only failed or cancelled work can");
         }
@@ -73,14 +74,20 @@ final class Dependencies {
             throw blocked(first, other);
         });
         retried.put(id, retried(first, now));
+        long bytes = 0;
         Queue<String> next = new ArrayDeque<>(List.of(id));
         while (!next.isEmpty()) {
             for (String dependent : table.index.failedDependents(next.remove())) {
-                WorkItem item = table.present(dependent);
+                WorkSummary item = table.presentSummary(dependent);
                 if (!retried.containsKey(dependent)
                         && obstacle(item, retried.keySet()).isEmpty()) {
                     retried.put(dependent, retried(item, now));
                     next.add(dependent);
+                    bytes += retried.get(dependent).size();
+                    // The disk holds more than the heap, so the refusal cannot wait until all have been read.
+                    if (table.rules.archives() && bytes > space.limit()) {
+                        space.require(retried.values());
+                    }
                 }
             }
         }
@@ -90,24 +97,25 @@ final class Dependencies {
                 retried.get(id), retried.keySet().stream().limit(MAX_NAMED).toList(), retried.size());
     }
 
-    private WorkItem retried(WorkItem item, long now) {
+    private WorkItem retried(WorkSummary failed, long now) {
+        WorkItem item = table.read(failed, false);
         // A failed item was not told of the work that has been completed since.
         List<String> left = item.lease().dependsOn().stream()
-                .filter(id -> table.present(id).status() != Status.COMPLETED)
+                .filter(id -> table.presentSummary(id).status() != Status.COMPLETED)
                 .toList();
         return item.retried(left, now);
     }
 
     /** The id of work that the item would wait for in vain. */
-    private Optional<String> obstacle(WorkItem item, Set<String> retried) {
-        return item.lease().dependsOn().stream()
+    private Optional<String> obstacle(WorkSummary item, Set<String> retried) {
+        return item.dependsOn().stream()
                 .filter(id -> !retried.contains(id)
-                        && table.find(id).map(Dependencies::hasEndedBadly).orElse(true))
+                        && table.summary(id).map(Dependencies::hasEndedBadly).orElse(true))
                 .findFirst();
     }
 
-    private Refused blocked(WorkItem item, String other) {
-        String why = table.find(other)
+    private Refused blocked(WorkSummary item, String other) {
+        String why = table.summary(other)
                 .map(found -> WorkErrors.status(found) + ". Retry that work")
                 .orElse("deleted or forgotten. Add that work again");
         return new Refused(
@@ -116,7 +124,7 @@ final class Dependencies {
                 Map.of("work_id", item.id(), "status", WorkErrors.status(item), "depends_on", other));
     }
 
-    static boolean hasEndedBadly(WorkItem item) {
+    static boolean hasEndedBadly(WorkSummary item) {
         return item.status() == Status.FAILED || item.status() == Status.CANCELLED;
     }
 }

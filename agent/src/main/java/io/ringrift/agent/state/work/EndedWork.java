@@ -4,79 +4,42 @@ import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.model.released.ForgottenIds;
 import io.ringrift.agent.state.timeline.EndCursor;
 import io.ringrift.agent.state.timeline.Retention;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
- * Indexes the finished items after the upgrade: in the order in which they ended, and by whether they may be forgotten.
+ * Numbers the ends of items, and remembers how long they stay and which were forgotten.
  * Every end takes the next value of one counter, so items that end in the same millisecond still have an order. The
  * counter never falls behind the time in microseconds, so it also rises across a restore into a new cluster.
  */
 final class EndedWork {
-    final Holds uncollected;
-    final ForgottenIds forgotten = new ForgottenIds();
-    final ForgettableWork failures = new ForgettableWork();
 
-    /** Completed and cancelled items. */
-    final ForgettableWork others = new ForgettableWork();
+    final ForgottenIds forgotten = new ForgottenIds();
 
     Retention retention = Retention.DEFAULT;
 
-    private final NavigableMap<Long, WorkItem> byNumber = new TreeMap<>();
     private long counter;
     private long restoreCounter;
 
-    EndedWork(Holds uncollected) {
-        this.uncollected = uncollected;
-    }
-
     /** Gives a finished item its number, and takes it from one that is pending again. */
-    WorkItem numbered(WorkItem item) {
+    WorkItem numbered(WorkItem item, LongPredicate isTaken) {
         long number = item.timeline().endNumber();
         if (!item.status().isFinished()) {
             return number == 0 ? item : item.with(item.timeline().withEndNumber(0));
         }
         // Only a backup that was tampered with has a number twice.
-        if (number == 0 || byNumber.containsKey(number)) {
+        if (number == 0 || isTaken.test(number)) {
             return item.with(item.timeline().withEndNumber(next(item.changedMillis())));
         }
         counter = Math.max(counter, number);
         return item;
-    }
-
-    /** @param kept whether its result is kept for dependants */
-    void add(WorkItem item, boolean kept) {
-        if (item.timeline().endNumber() > 0) {
-            byNumber.put(item.timeline().endNumber(), item);
-            if (item.timeline().holdMillis() > 0) {
-                uncollected.add(item);
-            } else if (!kept) {
-                forgettable(item).add(item);
-            }
-        }
-    }
-
-    void remove(WorkItem item, boolean kept) {
-        if (item.timeline().endNumber() > 0) {
-            byNumber.remove(item.timeline().endNumber());
-            if (item.timeline().holdMillis() > 0) {
-                uncollected.remove(item);
-            } else if (!kept) {
-                forgettable(item).remove(item);
-            }
-        }
-    }
-
-    Collection<WorkItem> after(long position) {
-        return byNumber.tailMap(position, false).values();
     }
 
     long counter() {
@@ -88,7 +51,7 @@ final class EndedWork {
         return !cursor.equals(EndCursor.START) && (cursor.issued() < restoreCounter || cursor.issued() > counter);
     }
 
-    void noteForgotten(WorkItem item, long now) {
+    void noteForgotten(WorkSummary item, long now) {
         forgotten.add(item, next(now), retention.completedMillis(), now);
     }
 
@@ -100,7 +63,7 @@ final class EndedWork {
         return forgotten.wasCompleted(id, retention.completedMillis(), now);
     }
 
-    Refused notFound(String id) {
+    Refused notFound(String id, Rules rules) {
         if (!forgotten.mayContain(id)) {
             return new Refused(Answer.Code.NOT_FOUND, "There is no work " + id + ".");
         }
@@ -108,11 +71,15 @@ final class EndedWork {
                 ? "finished work stays for a limited time"
                 : "completed work stays for " + text(retention.completedMillis()) + " and failed work for "
                         + text(retention.failedMillis());
+        // Stored logs must give the answers of their time.
+        String advice = rules.archives()
+                ? "or less if finished work fills its room. Read results sooner, or submit the work as a sweep (map),"
+                        + " whose results stay until they are collected."
+                : "or less if the replicated state is full. To keep a result until you have read it, use map or hold_seconds.";
         return new Refused(
                 Answer.Code.NOT_FOUND,
-                "There is no work " + id + ". It may have finished and been forgotten: " + stays
-                        + " (spec.work.keep), or less if the replicated state is full. To keep a result until you have"
-                        + " read it, use map or hold_seconds.",
+                "There is no work " + id + ". It may have finished and been forgotten: " + stays + " (spec.work.keep), "
+                        + advice,
                 Map.of("reason", "forgotten", "work_id", id));
     }
 
@@ -143,10 +110,6 @@ final class EndedWork {
                     forgotten.readHead(in);
                 },
                 forgotten::readRow);
-    }
-
-    private ForgettableWork forgettable(WorkItem item) {
-        return item.status() == Status.FAILED ? failures : others;
     }
 
     /** The time is capped so that a wrong clock cannot push the counter beyond what a backup may hold. */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands;
@@ -10,7 +11,7 @@ import io.ringrift.agent.state.timeline.Attempt.Outcome;
 import io.ringrift.agent.state.timeline.ErrorText;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Charges an attempt to the work of a pod that was evicted for its own limits. The worker sees only a SIGTERM and gives
@@ -18,9 +19,6 @@ import java.util.Set;
  */
 final class Evictions {
     private static final int MAX_NAMED = 1_000;
-
-    /** The ways in which an eviction can look to the queue. */
-    private static final Set<Outcome> SYMPTOMS = Set.of(Outcome.INTERRUPTED, Outcome.NODE_LOST, Outcome.NO_HEARTBEAT);
 
     private final WorkTable table;
     private final AttemptRecorder attempts;
@@ -31,7 +29,12 @@ final class Evictions {
     }
 
     Answer apply(QueueCommands.Evict by, long now) {
-        List<String> ids = table.items().values().stream()
+        List<FinishedItem> suspects = table.finished
+                .newestFirst()
+                .filter(item -> item.mayHaveBeenEvicted() && item.changedMillis() >= by.sinceMillis())
+                .toList();
+        List<String> ids = Stream.concat(
+                        table.items().values().stream(), suspects.stream().map(item -> table.read(item, false)))
                 .filter(item -> isHeld(item, by) || affected(item, by).isPresent())
                 .map(WorkItem::id)
                 .toList();
@@ -57,7 +60,8 @@ final class Evictions {
         for (Attempt attempt : item.timeline().attempts().reversed()) {
             if (attempt.node().equals(by.node()) && attempt.startedMillis() <= by.untilMillis()) {
                 return Optional.of(attempt)
-                        .filter(last -> last.endedMillis() >= by.sinceMillis() && SYMPTOMS.contains(last.outcome()));
+                        .filter(last -> last.endedMillis() >= by.sinceMillis()
+                                && last.outcome().mayBeEviction());
             }
         }
         return Optional.empty();

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 /** Hands each of the {@link QueueCommands} and {@link SweepCommands} to the class that carries it out. */
 public final class QueueRequests {
     public final OutsideWorkers outside = new OutsideWorkers();
+    public final WorkSearch search;
 
     private final WorkQueue queue;
     private final WorkTable table;
@@ -24,7 +25,7 @@ public final class QueueRequests {
     private final RestingWorkers resting;
     private final Evictions evictions;
     private final BulkChanges bulk;
-    private final WorkSearch search;
+
     private final SweepSearch sweeps;
     private final SweepSubmissions sweepSubmissions;
 
@@ -82,18 +83,16 @@ public final class QueueRequests {
 
     public Answer read(Command.QueueQuery query, long now) {
         return switch (query) {
-            case QueueCommands.Search list -> search.search(list);
+            case QueueCommands.Search _, QueueCommands.ReadEnded _, QueueCommands.ReadAsWorker _ ->
+                throw new IllegalArgumentException("a read of items has to be prepared");
+
             case QueueCommands.Count(var filter) -> search.count(filter, now);
-            case QueueCommands.ReadEnded feed -> ended(feed);
+
             case QueueCommands.Explain(var ids) -> explain(ids, now);
-            case QueueCommands.ReadAsWorker read -> search.readAsWorker(read);
+
             case QueueCommands.ListOutside() ->
                 outside.list(queue.cordons.list(now).nodes(), queue.held(), now);
         };
-    }
-
-    public QueueAnswers.Ended ended(QueueCommands.ReadEnded feed) {
-        return search.ended(feed);
     }
 
     /** It changes whenever the feed of ended items may have news. */
@@ -104,13 +103,13 @@ public final class QueueRequests {
     private Answer explain(List<String> ids, long now) {
         Predicate<WorkItem> avoided = resting.avoided(now);
         return new QueueAnswers.Explained(ids.stream()
-                .flatMap(id -> table.find(id).filter(TypeIndex::isClaimable).stream())
+                .flatMap(id -> table.inHeap(id).filter(TypeIndex::isClaimable).stream())
                 .flatMap(item -> obstacle(item, avoided).map(found -> new Explanation(item.id(), found)).stream())
                 .toList());
     }
 
     private Optional<Obstacle> obstacle(WorkItem item, Predicate<WorkItem> avoided) {
-        if (table.ended.uncollected.withholds(item)) {
+        if (table.results().withholds(item)) {
             return Optional.of(Obstacle.UNCOLLECTED);
         }
         if (!queue.types.isOpen(item.type())) {

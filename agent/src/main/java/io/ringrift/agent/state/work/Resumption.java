@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 
 /** Moves the queue's deadlines past a time in which nobody could report or read anything. */
 public final class Resumption {
@@ -18,9 +19,8 @@ public final class Resumption {
             table.put(held.with(held.status(), changed, deadline)
                     .with(held.timeline().withRestored(true)));
         }
-        for (WorkItem result : table.ended.uncollected.all()) {
-            table.put(result.with(
-                    result.timeline().withHoldMillis(result.timeline().holdMillis() + now - since)));
+        for (WorkSummary result : table.results().held()) {
+            table.hold(result, result.holdMillis() + now - since, false);
         }
         table.ended.retention = table.ended.retention.deferred(since, now);
         table.sweeps.renewReaders(since, now);

@@ -12,11 +12,11 @@ import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.model.WorkLease;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +43,7 @@ final class Submissions {
         for (NewWork work : wanted) {
             requireDependencies(work, ids);
             work.id()
-                    .filter(id -> table.items().containsKey(id) || !ids.add(id))
+                    .filter(id -> table.summary(id).isPresent() || !ids.add(id))
                     .ifPresent(id -> {
                         throw new Refused(
                                 Answer.Code.ALREADY_EXISTS,
@@ -74,7 +74,7 @@ final class Submissions {
         for (NewWork work : by.items()) {
             String id = work.id()
                     .orElseThrow(() -> new Refused(Answer.Code.INVALID_REQUEST, "Every item needs a work_id."));
-            if (table.find(id).isEmpty() && !(by.skipsForgotten() && table.ended.wasCompleted(id, now))) {
+            if (table.summary(id).isEmpty() && !(by.skipsForgotten() && table.ended.wasCompleted(id, now))) {
                 fresh.putIfAbsent(id, work);
             }
         }
@@ -88,14 +88,14 @@ final class Submissions {
 
     private Receipt receipt(NewWork work, boolean created, long now) {
         String id = work.id().orElseThrow();
-        WorkItem item = table.items().get(id);
+        WorkSummary item = table.summary(id).orElse(null);
         if (item == null) {
             return new Receipt(id, Status.COMPLETED, Disposition.FORGOTTEN);
         }
         if (created) {
             return new Receipt(id, item.status(), Disposition.CREATED);
         }
-        if (!item.type().equals(work.type()) || !Arrays.equals(item.config(), work.config())) {
+        if (!item.type().equals(work.type()) || !item.hasConfig(work.config())) {
             return new Receipt(id, item.status(), Disposition.DIFFERS);
         }
         holdAgain(item, work.terms(), now);
@@ -103,27 +103,24 @@ final class Submissions {
     }
 
     /** Gives an existing item the hold of a submitter that has come back for it. */
-    void holdAgain(WorkItem item, Command.Terms terms, long now) {
+    void holdAgain(WorkSummary item, Command.Terms terms, long now) {
         boolean isOwn = Scope.ofSubmitter(terms.submitter()).contains(item);
-        boolean needsRoom = item.isOfSweep()
-                && item.status().isFinished()
-                && item.timeline().holdMillis() == 0;
-        // A default hold is not renewed, because it may have ended by reading.
+        boolean needsRoom = item.isOfSweep() && item.status().isFinished() && item.holdMillis() == 0;
+        // A default hold is not renewed, because it may have ended by collecting.
         if (terms.holdMillis() > 0
                 && !terms.untilRead()
                 && isOwn
-                && (!needsRoom || table.space.sweeps.mayHoldAgain(item))) {
+                && (!needsRoom || table.results().mayHoldAgain(item))) {
             // A hold counts from the item's end.
             long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
-            table.put(item.with(item.timeline().withHoldMillis(sinceEnd + terms.holdMillis()))
-                    .with(item.timeline().reading().withUntilReadMillis(0)));
+            table.hold(item, sinceEnd + terms.holdMillis(), true);
         }
     }
 
     /** @param before the ids of the earlier items in the same request */
     void requireDependencies(NewWork work, Set<String> before) {
         for (String id : work.terms().dependsOn()) {
-            if (!table.items().containsKey(id) && !before.contains(id)) {
+            if (table.summary(id).isEmpty() && !before.contains(id)) {
                 throw new Refused(
                         Answer.Code.NOT_FOUND,
                         "There is no work " + id
@@ -138,7 +135,7 @@ final class Submissions {
             return work.id().get();
         }
         String id = "work-" + number;
-        while (table.items().containsKey(id) || taken.contains(id)) {
+        while (table.summary(id).isPresent() || taken.contains(id)) {
             id += "-1";
         }
         return id;

@@ -9,15 +9,18 @@ import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.sweep.Differences;
 import io.ringrift.agent.state.sweep.ItemCounts;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 
 /** Applies one request of a sweep's submitter: all of it, or nothing. */
 final class SweepSubmissions {
@@ -28,7 +31,10 @@ final class SweepSubmissions {
     private static final class Plan {
         private final List<Receipt> receipts = new ArrayList<>();
         private final List<WorkItem> added = new ArrayList<>();
-        private final List<WorkItem> existing = new ArrayList<>();
+
+        /** By their numbers. */
+        private final Map<Long, WorkSummary> existing = new LinkedHashMap<>();
+
         private Sweep sweep;
         private long present;
     }
@@ -52,7 +58,7 @@ final class SweepSubmissions {
             store(by, plan, now);
         }
         // An item fails at once if what it depends on has failed.
-        plan.receipts.replaceAll(receipt -> table.find(receipt.id())
+        plan.receipts.replaceAll(receipt -> table.summary(receipt.id())
                 .map(item -> new Receipt(item.id(), item.status(), receipt.disposition()))
                 .orElse(receipt));
         Sweep sweep = table.sweeps.find(by.name()).orElseGet(() -> begin(by, now));
@@ -85,14 +91,15 @@ final class SweepSubmissions {
 
     private Receipt plan(SweepCommands.Submit by, SweepCommands.Item wanted, Plan plan, long now) {
         String id = Sweep.idPrefix(by.name()) + wanted.number();
-        WorkItem item = table.items().get(id);
+        WorkSummary item = table.summary(id).orElse(null);
         if (item != null) {
-            Differences.requireSame(by.name(), item, by.template(), wanted.config());
+            if (!item.type().equals(by.template().type()) || !item.hasConfig(wanted.config())) {
+                Differences.requireSame(by.name(), table.read(item, false), by.template(), wanted.config());
+            }
             if (!item.isOfSweep()) {
                 count(by, wanted, plan);
             }
-            plan.existing.add(
-                    item.isOfSweep() ? item : item.withSweep(plan.sweep.name()).withNumber(wanted.number()));
+            plan.existing.put(wanted.number(), item);
             return new Receipt(id, item.status(), Disposition.EXISTS);
         }
         if (by.skipsForgotten() && plan.sweep.completedOrKept().contains(wanted.number())) {
@@ -118,9 +125,10 @@ final class SweepSubmissions {
         if (by.reading() && Scope.ofSubmitter(by.template().terms().submitter()).contains(plan.sweep)) {
             table.noteReader(by.name(), now);
         }
-        for (WorkItem item : plan.existing) {
-            submissions.holdAgain(table.put(item), by.template().terms(), now);
-        }
+        plan.existing.forEach((number, item) -> {
+            WorkSummary joined = item.isOfSweep() ? item : table.moveToSweep(item, plan.sweep.name(), number);
+            submissions.holdAgain(joined, by.template().terms(), now);
+        });
         submissions.store(plan.added, now);
     }
 
@@ -144,21 +152,23 @@ final class SweepSubmissions {
 
     /** The finished items of a dropped record stay, as items without a sweep. */
     private void makeRoomForRecord(SweepCommands.Submit by) {
-        if (table.sweeps.all().size() < by.limits().maxRecords()) {
+        int most = Math.max(by.limits().maxRecords(), table.archived.limit().records());
+        if (table.sweeps.all().size() < most) {
             return;
         }
         String dropped = table.sweeps
                 .nextToDrop()
                 .orElseThrow(() -> new Refused(
                         Answer.Code.LIMIT_EXCEEDED,
-                        by.limits().maxRecords() + " sweeps have unfinished items or held results, which is the most."
+                        most + " sweeps have unfinished items or held results, which is the most."
                                 + " Send this one again when one has ended." + table.space.sweeps.describeLargest(),
                         Map.of("retry", "later")))
                 .name();
-        WorkSearch.range(table, Sweep.idPrefix(dropped), Optional.empty()).values().stream()
+        StreamSupport.stream(
+                        table.range(Sweep.idPrefix(dropped), Optional.empty()).spliterator(), false)
                 .filter(item -> item.sweep().equals(dropped))
                 .toList()
-                .forEach(item -> table.put(item.withSweep("").withNumber(0)));
+                .forEach(item -> table.moveToSweep(item, "", 0));
         table.sweeps.remove(dropped);
     }
 }

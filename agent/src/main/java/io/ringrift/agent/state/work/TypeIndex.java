@@ -3,6 +3,7 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -17,28 +18,28 @@ final class TypeIndex {
     private final Map<WorkItem.Status, Long> counts = new EnumMap<>(WorkItem.Status.class);
     private long size;
 
-    void add(WorkItem item) {
+    void add(WorkSummary summary, boolean inLane) {
         size++;
-        counts.merge(item.status(), 1L, Long::sum);
-        if (isClaimable(item)) {
-            if (!ClaimLanes.takes(item)) {
+        counts.merge(summary.status(), 1L, Long::sum);
+        if (summary instanceof WorkItem item && isClaimable(item)) {
+            if (!inLane) {
                 claimable.add(item);
             }
             claimableByAge.add(item);
         }
     }
 
-    void remove(WorkItem item) {
+    void remove(WorkSummary summary) {
         size--;
-        counts.merge(item.status(), -1L, Long::sum);
-        if (isClaimable(item)) {
+        counts.merge(summary.status(), -1L, Long::sum);
+        if (summary instanceof WorkItem item && isClaimable(item)) {
             claimable.remove(item);
             claimableByAge.remove(item);
         }
     }
 
-    static boolean isClaimable(WorkItem item) {
-        return item.status() == WorkItem.Status.PENDING && item.isReady();
+    static boolean isClaimable(WorkSummary summary) {
+        return summary instanceof WorkItem item && item.isClaimable();
     }
 
     boolean isEmpty() {

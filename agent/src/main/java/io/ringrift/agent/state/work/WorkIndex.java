@@ -3,6 +3,7 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Finds the work that is next for something, in logarithmic time. */
@@ -33,7 +34,7 @@ public final class WorkIndex {
             .thenComparingLong(WorkItem::sequence);
     private static final Comparator<WorkItem> BY_DEADLINE =
             Comparator.comparingLong(WorkItem::deadlineMillis).thenComparingLong(WorkItem::sequence);
-    static final Comparator<WorkItem> BY_CHANGE =
+    public static final Comparator<WorkItem> BY_CHANGE =
             Comparator.comparingLong(WorkItem::changedMillis).thenComparingLong(WorkItem::sequence);
 
     final RecentChanges changedTypes = new RecentChanges();
@@ -50,67 +51,58 @@ public final class WorkIndex {
     private final Map<String, NavigableSet<String>> dependents = new HashMap<>();
 
     private final NavigableSet<WorkItem> held = new TreeSet<>(BY_DEADLINE);
-    private final NavigableSet<WorkItem> finished = new TreeSet<>(BY_CHANGE);
-    /** Completed work whose result is kept for unfinished dependants. */
-    private final NavigableSet<WorkItem> kept = new TreeSet<>(BY_CHANGE);
+
     /** The ids of the work that has failed while it waited for that of an id. */
     private final Map<String, NavigableSet<String>> failedDependents = new HashMap<>();
 
     private final Map<Status, Long> counts = new EnumMap<>(Status.class);
 
-    /** @param isKept whether it is finished and must not be forgotten yet */
-    void add(WorkItem item, boolean isKept) {
-        counts.merge(item.status(), 1L, Long::sum);
-        updateType(item, 1, TypeIndex::add);
-        switch (item.status()) {
-            case PENDING -> {
-                if (item.lease().notBeforeMillis() > 0) {
-                    later.add(item);
-                }
-            }
-            case CLAIMED, RUNNING -> held.add(item);
-            case COMPLETED, FAILED, CANCELLED -> {
-                // After the upgrade, EndedWork decides what is forgotten.
-                if (isKept || item.timeline().endNumber() == 0) {
-                    (isKept ? kept : finished).add(item);
-                }
-            }
+    /** @param inLane whether {@link ClaimLanes} has it */
+    void add(WorkSummary summary, boolean inLane) {
+        counts.merge(summary.status(), 1L, Long::sum);
+        updateType(summary, 1, type -> type.add(summary, inLane));
+        if (summary instanceof WorkItem item && item.status().isHeld()) {
+            held.add(item);
+        } else if (summary instanceof WorkItem item && isForLater(item)) {
+            later.add(item);
         }
-        dependentsLike(item)
-                .ifPresent(all -> item.lease()
-                        .dependsOn()
+        dependentsLike(summary)
+                .ifPresent(all -> summary.dependsOn()
                         .forEach(id ->
-                                all.computeIfAbsent(id, same -> new TreeSet<>()).add(item.id())));
+                                all.computeIfAbsent(id, same -> new TreeSet<>()).add(summary.id())));
     }
 
-    /** @param isKept as when it was added */
-    void remove(WorkItem item, boolean isKept) {
-        counts.merge(item.status(), -1L, Long::sum);
-        updateType(item, -1, TypeIndex::remove);
-        switch (item.status()) {
-            case PENDING -> later.remove(item);
-            case CLAIMED, RUNNING -> held.remove(item);
-            case COMPLETED, FAILED, CANCELLED -> (isKept ? kept : finished).remove(item);
+    void remove(WorkSummary summary) {
+        counts.merge(summary.status(), -1L, Long::sum);
+        updateType(summary, -1, type -> type.remove(summary));
+        if (summary instanceof WorkItem item && item.status().isHeld()) {
+            held.remove(item);
+        } else if (summary instanceof WorkItem item && isForLater(item)) {
+            later.remove(item);
         }
-        dependentsLike(item).ifPresent(all -> item.lease().dependsOn().forEach(id -> removeFrom(all, id, item.id())));
+        dependentsLike(summary).ifPresent(all -> summary.dependsOn().forEach(id -> removeFrom(all, id, summary.id())));
     }
 
-    private void updateType(WorkItem item, int step, BiConsumer<TypeIndex, WorkItem> update) {
+    private static boolean isForLater(WorkItem item) {
+        return item.status() == Status.PENDING && item.lease().notBeforeMillis() > 0;
+    }
+
+    private void updateType(WorkSummary item, int step, Consumer<TypeIndex> update) {
         TypeIndex type = byType.computeIfAbsent(item.type(), name -> new TypeIndex());
         if (TypeIndex.isClaimable(item)) {
             claimable += step;
             type.best().ifPresent(bestOfTypes::remove);
-            update.accept(type, item);
+            update.accept(type);
             type.best().ifPresent(bestOfTypes::add);
         } else {
-            update.accept(type, item);
+            update.accept(type);
         }
         if (type.isEmpty()) {
             byType.remove(item.type());
         }
     }
 
-    private Optional<Map<String, NavigableSet<String>>> dependentsLike(WorkItem item) {
+    private Optional<Map<String, NavigableSet<String>>> dependentsLike(WorkSummary item) {
         return switch (item.status()) {
             case PENDING -> Optional.of(dependents);
             case FAILED -> Optional.of(failedDependents);
@@ -127,7 +119,7 @@ public final class WorkIndex {
     }
 
     /** The ids of the work that waits for that of this id; a copy, because whoever reads it changes it. */
-    List<String> dependents(String id) {
+    public List<String> dependents(String id) {
         return List.copyOf(dependents.getOrDefault(id, Collections.emptyNavigableSet()));
     }
 
@@ -175,20 +167,6 @@ public final class WorkIndex {
 
     Optional<WorkItem> overdue(long now) {
         return held.isEmpty() || held.first().deadlineMillis() > now ? Optional.empty() : Optional.of(held.first());
-    }
-
-    Optional<WorkItem> forgettable(long now) {
-        boolean any = finished.size() > KEPT_ITEMS
-                || (!finished.isEmpty() && finished.first().changedMillis() + KEPT_MILLIS <= now);
-        return any ? Optional.of(finished.first()) : Optional.empty();
-    }
-
-    Optional<WorkItem> oldestFinished() {
-        return finished.isEmpty() ? Optional.empty() : Optional.of(finished.first());
-    }
-
-    Optional<WorkItem> oldestKept() {
-        return kept.isEmpty() ? Optional.empty() : Optional.of(kept.first());
     }
 
     /** What somebody holds; a copy, because whoever reads it changes it. */

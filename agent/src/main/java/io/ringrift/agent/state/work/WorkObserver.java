@@ -18,4 +18,7 @@ public interface WorkObserver {
 
     /** The item has been completed, has failed for good, or has been cancelled. */
     default void finished(WorkItem item) {}
+
+    /** A finished item of this type was forgotten for lack of room. */
+    default void forgottenEarly(String type) {}
 }

@@ -3,6 +3,7 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.finished.Archive;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
@@ -15,6 +16,7 @@ import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.StateRequest.Submission;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.timeline.Attempt.Outcome;
 import io.ringrift.agent.state.timeline.ErrorText;
 import java.io.IOException;
@@ -26,12 +28,12 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Work: added, claimed, started, and completed or failed. Every piece is in exactly one state, and held by one node at most. */
@@ -56,10 +58,14 @@ public final class WorkQueue {
     private final Submissions submissions;
     private final AttemptRecorder attempts;
     private final StoppingJobs stopping;
-    private final ResultAdmission admission;
+
     private final RestingWorkers resting = new RestingWorkers();
 
-    public WorkQueue(Budget budget) {
+    /** What the rules of stored logs work on. */
+    public record Parts(WorkQueue queue, WorkTable table, AttemptRecorder attempts, Budget budget) {}
+
+    /** @param released makes the rules that apply until an entry brings today's */
+    public WorkQueue(Budget budget, Function<Parts, ResultRules> released) {
         this.budget = budget;
         this.table = new WorkTable(budget);
         this.index = table.index;
@@ -69,9 +75,10 @@ public final class WorkQueue {
         this.stopping = new StoppingJobs(index.changedTypes);
         this.types = new WorkTypes(table, stopping);
         this.cordons = new Cordons(index);
-        this.admission = new ResultAdmission(table, attempts, () -> pending(Set.of()) > 0);
+
         this.retention = new WorkRetention(table, stopping);
         this.requests = new QueueRequests(this, table, submissions, attempts, resting);
+        table.beginWith(released.apply(new Parts(this, table, attempts, budget)));
     }
 
     /** The observer is called while an entry is applied. */
@@ -111,7 +118,7 @@ public final class WorkQueue {
     /** @throws Refused if a later item has taken the id */
     public void requireSame(Submission reported, Command report) {
         String id = reported.id();
-        if (table.find(id)
+        if (table.summary(id)
                 .filter(item -> item.createdMillis() != reported.createdMillis())
                 .isPresent()) {
             stopping.stopped(id, StoppingJobs.attemptEndedBy(report));
@@ -127,40 +134,9 @@ public final class WorkQueue {
         return new Answer.Work(attempts.start(item, now));
     }
 
-    /** Refuses a report whose result has no room. Any other refusal is left to the report itself. */
+    /** Under the rules of stored logs, refuses a report whose result has no room. */
     public void requireRoomFor(Command command, long now) {
-        retention.requireRoomFor(command);
-        if (!rules().keepsResults()) {
-            return;
-        }
-        if (command instanceof Command.CompleteWork by) {
-            reporting(by.id(), by.node(), by.attempt(), Set.of(Status.RUNNING), now)
-                    .ifPresent(item -> admission.require(item, item.completed(by.result(), now), now));
-        } else if (command instanceof Command.FailWork by) {
-            reporting(by.id(), by.node(), by.attempt(), HELD, now)
-                    .ifPresent(item -> admission.require(item, released(item, by, by.error(), now), now));
-        }
-    }
-
-    /**
-     * The leader's refusal of a large result, before the log.
-     *
-     * @param proposedBytes the results that are on their way through the log
-     */
-    public Optional<Answer> earlyRefusal(String id, String node, int bytes, long proposedBytes, long now) {
-        return table.find(id)
-                .filter(item ->
-                        table.space.results.governs(item) && item.claimant().equals(Optional.of(node)))
-                .flatMap(item -> admission.earlyRefusal(item, bytes + proposedBytes, now))
-                .or(() -> retention.earlyRefusal(id, node, bytes, proposedBytes));
-    }
-
-    private Optional<WorkItem> reporting(String id, String node, OptionalInt attempt, Set<Status> from, long now) {
-        try {
-            return Optional.of(heldBy(id, node, attempt, "reported", from, now));
-        } catch (Refused notItsOwn) {
-            return Optional.empty();
-        }
+        table.results().requireRoomFor(command, now);
     }
 
     public Answer complete(Command.CompleteWork by, long now) {
@@ -187,7 +163,8 @@ public final class WorkQueue {
         return new Answer.Work(attempts.end(item, after, outcome, ErrorText.of(by.error()), now));
     }
 
-    private static WorkItem released(WorkItem item, Command.FailWork by, byte[] error, long now) {
+    /** What the report of a failure makes of an item. */
+    public static WorkItem released(WorkItem item, Command.FailWork by, byte[] error, long now) {
         return item.released(
                 error,
                 now,
@@ -199,8 +176,13 @@ public final class WorkQueue {
     public Answer heartbeat(Command.HeartbeatWork by, long now) {
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "worked on", HELD, now);
         WorkItem beaten = table.put(beaten(item, by.progress(), now));
+        // A restored claim may be past its timeout. Stored logs must give the negative time that they gave.
+        long left = beaten.deadlineMillis() - now;
         return new Answer.Beat(
-                beaten.id(), beaten.attempt(), beaten.lease().cancelled(), beaten.deadlineMillis() - now);
+                beaten.id(),
+                beaten.attempt(),
+                beaten.lease().cancelled(),
+                rules().archives() ? Math.max(0, left) : left);
     }
 
     private WorkItem beaten(WorkItem item, Optional<byte[]> reported, long now) {
@@ -229,10 +211,11 @@ public final class WorkQueue {
 
     /** Ends what nobody holds; else its claimant is told with its next heartbeat. Once more changes nothing. */
     public Answer cancel(String id, long now) {
-        WorkItem item = table.present(id);
-        if (item.status() == Status.COMPLETED || item.status() == Status.FAILED) {
-            throw WorkErrors.wrongState(item, "cancelled");
+        WorkSummary found = table.presentSummary(id);
+        if (found.status() == Status.COMPLETED || found.status() == Status.FAILED) {
+            throw WorkErrors.wrongState(found, "cancelled");
         }
+        WorkItem item = table.read(found, true);
         return new Answer.Work(item.lease().cancelled() ? item : attempts.store(item.cancelled(now), now));
     }
 
@@ -246,50 +229,53 @@ public final class WorkQueue {
     /** @throws Refused where somebody holds it */
     public Answer delete(String id, long now) {
         WorkItem item = table.present(id);
-        if (item.status().isHeld()) {
-            throw WorkErrors.wrongState(item, "deleted before it has ended");
-        }
-        if (!item.status().isFinished()) {
-            dependencies.settle(item.failed(WorkErrors.quoted("deleted"), now), now);
-        }
-        table.remove(item);
-        table.sweeps.noteDeleted(item, now);
+        remove(id, now);
         return new Answer.Work(item);
     }
 
-    public Optional<WorkItem> find(String id) {
-        return table.find(id);
+    /** Deletes an item without reading it. */
+    void remove(String id, long now) {
+        WorkSummary item = table.presentSummary(id);
+        if (item.status().isHeld()) {
+            throw WorkErrors.wrongState(item, "deleted before it has ended");
+        }
+        if (item instanceof WorkItem pending && !item.status().isFinished()) {
+            dependencies.settle(pending.failed(WorkErrors.quoted("deleted"), now), now);
+        }
+        table.remove(item);
+        table.sweeps.noteDeleted(item, now);
+    }
+
+    /** Finds an item without reading the disk. */
+    public Optional<WorkSummary> find(String id) {
+        return table.summary(id);
+    }
+
+    public Optional<WorkItem> findUnfinished(String id) {
+        return table.inHeap(id).filter(item -> !item.status().isFinished());
+    }
+
+    /**
+     * Reads an item while an entry is applied.
+     *
+     * @param whole if false, only the start of the outcome is needed
+     */
+    public WorkItem read(WorkSummary summary, boolean whole) {
+        return table.read(summary, whole);
+    }
+
+    /** Finished items go there from now on. */
+    public void use(Archive archive) {
+        table.archive = archive;
+    }
+
+    public ArchivedResults archived() {
+        return table.archived;
     }
 
     /** The ids of the items that changed last. */
     public RecentChanges changes() {
         return table.changedItems;
-    }
-
-    public Answer get(String id) {
-        return new Answer.Work(table.present(id));
-    }
-
-    public Answer list(Command.ListWork by) {
-        List<WorkItem> page = new ArrayList<>();
-        int bytes = 0;
-        NavigableMap<String, WorkItem> from =
-                by.after().map(id -> table.items().tailMap(id, false)).orElse(table.items());
-        for (WorkItem item : from.values()) {
-            if (by.status().filter(wanted -> wanted != item.status()).isPresent()
-                    || by.type().filter(wanted -> !wanted.equals(item.type())).isPresent()
-                    || by.node()
-                            .filter(wanted -> !item.claimant().equals(by.node()))
-                            .isPresent()) {
-                continue;
-            }
-            bytes += item.config().length + item.outcome().length;
-            if (page.size() == by.limit() || (bytes > PAGE_BYTES && !page.isEmpty())) {
-                return new Answer.WorkPage(page, true);
-            }
-            page.add(item);
-        }
-        return new Answer.WorkPage(page, false);
     }
 
     public Answer count() {
@@ -317,7 +303,7 @@ public final class WorkQueue {
 
     /** Ends claims that are overdue, lets begin what was to wait until now, and forgets what ended long ago. */
     public void advance(long now) {
-        table.space.sweeps.advance(now);
+        table.results().setTime(now);
         cordons.advance(now);
         for (Optional<WorkItem> due = index.overdue(now); due.isPresent(); due = index.overdue(now)) {
             WorkItem item = due.get();
@@ -328,10 +314,7 @@ public final class WorkQueue {
         for (Optional<WorkItem> due = index.due(now); due.isPresent(); due = index.due(now)) {
             table.putReady(due.get().with(due.get().lease().withNotBeforeMillis(0)), now);
         }
-        ResultRoom room = table.space.results;
-        for (Optional<WorkItem> due = room.noLongerAwaited(now); due.isPresent(); due = room.noLongerAwaited(now)) {
-            table.put(due.get().with(due.get().timeline().reading().withAwaitedUntilMillis(0)));
-        }
+        table.results().advance(now);
         stopping.advance(now);
         resting.advance(now);
         retention.advance(now);
@@ -341,7 +324,7 @@ public final class WorkQueue {
     public boolean isDue(long now) {
         return index.nextDeadline().orElse(Long.MAX_VALUE) <= now
                 || retention.nextDeadline().orElse(Long.MAX_VALUE) <= now
-                || index.forgettable(now).isPresent();
+                || table.results().isDue(now);
     }
 
     /** Whether {@link #renew} would change an item. */
@@ -456,6 +439,7 @@ public final class WorkQueue {
         }
     }
 
+    /** The items in the heap. */
     public Collection<WorkItem> items() {
         return Collections.unmodifiableCollection(table.items().values());
     }
@@ -479,12 +463,11 @@ public final class WorkQueue {
     }
 
     public int size() {
-        return table.items().size();
+        return table.items().size() + table.finished.size();
     }
 
     /** Work that was interrupted when its node left is held again if its worker turns out to be alive. */
-    private WorkItem reportedBy(String id, String node, OptionalInt attempt, long now) {
-        WorkItem item = table.present(id);
+    private WorkItem reportedBy(WorkItem item, String node, OptionalInt attempt, long now) {
         boolean resumes = item.isResumableBy(node)
                 && attempt.orElse(item.attempt()) == item.attempt()
                 && !cordons.isCordoned(node)
@@ -492,8 +475,12 @@ public final class WorkQueue {
         return resumes ? AttemptRecorder.resumed(item, now) : item;
     }
 
-    private WorkItem heldBy(String id, String node, OptionalInt attempt, String what, Set<Status> from, long now) {
-        WorkItem item = AttemptRecorder.reported(reportedBy(id, node, attempt, now), from.contains(Status.RUNNING));
+    /** Returns the item that a report is about, or refuses the report. */
+    public WorkItem heldBy(String id, String node, OptionalInt attempt, String what, Set<Status> from, long now) {
+        WorkSummary item = table.presentSummary(id);
+        if (item instanceof WorkItem inHeap) {
+            item = AttemptRecorder.reported(reportedBy(inHeap, node, attempt, now), from.contains(Status.RUNNING));
+        }
         String status = WorkErrors.status(item);
         if (attempt.isPresent() && (attempt.getAsInt() != item.attempt() || item.status() == Status.PENDING)) {
             throw new Refused(
@@ -513,6 +500,6 @@ public final class WorkQueue {
         if (!from.contains(item.status())) {
             throw WorkErrors.wrongState(item, what);
         }
-        return item;
+        return (WorkItem) item;
     }
 }

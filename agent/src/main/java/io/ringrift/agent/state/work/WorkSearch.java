@@ -1,13 +1,17 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.finished.Prepared;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
+import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.sweep.SweepSearch;
 import io.ringrift.agent.state.timeline.EndCursor;
 import io.ringrift.agent.state.timeline.ErrorText;
@@ -15,24 +19,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Lists, counts and follows the work items that match a filter. It changes nothing. */
-final class WorkSearch {
+/** Lists, counts and follows the work items that match a filter. It changes nothing, and never reads the disk. */
+public final class WorkSearch {
     /** Bounds the time for one page of the feed if few items match. */
     private static final int MAX_EXAMINED = 50_000;
 
     private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
-    private static final Comparator<WorkItem> BY_SEQUENCE = Comparator.comparingLong(WorkItem::sequence);
+    private static final Comparator<WorkSummary> BY_SEQUENCE = Comparator.comparingLong(WorkSummary::sequence);
+
+    /** What an item takes without its documents, about. */
+    private static final long BRIEF_BYTES = 1_000;
 
     private final WorkTable table;
     private final WorkTypes types;
@@ -46,90 +54,111 @@ final class WorkSearch {
 
     /** Collects items up to a number and a size. */
     private static final class Page {
-        private final List<WorkItem> items = new ArrayList<>();
+        private final List<WorkSummary> items = new ArrayList<>();
         private final int limit;
         private final boolean brief;
         private long bytes;
 
         Page(int limit, boolean brief) {
-            this.limit = Math.max(1, limit);
+            this.limit = limit;
             this.brief = brief;
         }
 
         /** Returns false if the page is full. */
-        boolean add(WorkItem item) {
-            WorkItem shown = brief ? brief(item) : item;
-            bytes += shown.size();
-            return items.size() < limit && (bytes <= WorkQueue.PAGE_BYTES || items.isEmpty()) && items.add(shown);
+        boolean add(WorkSummary item) {
+            return add(item, brief ? Math.min(item.size(), BRIEF_BYTES) : item.size());
+        }
+
+        boolean add(WorkSummary item, long more) {
+            if (items.size() >= limit || (bytes + more > WorkQueue.PAGE_BYTES && !items.isEmpty())) {
+                return false;
+            }
+            bytes += more;
+            return items.add(item);
+        }
+
+        Prepared<Answer> answer(Function<List<WorkItem>, Answer> of) {
+            return Prepared.items(items, bytes, !brief, item -> brief ? brief(item) : item)
+                    .map(of);
         }
     }
 
-    /** The items whose ids have this prefix and come after the given one. */
-    static NavigableMap<String, WorkItem> range(WorkTable table, String prefix, Optional<String> after) {
-        NavigableMap<String, WorkItem> all = after.filter(id -> id.compareTo(prefix) >= 0)
-                .map(id -> table.items().tailMap(id, false))
-                .orElseGet(() -> table.items().tailMap(prefix, true));
-        int last = prefix.length() - 1;
-        while (last >= 0 && prefix.charAt(last) == Character.MAX_VALUE) {
-            last--;
-        }
-        if (last < 0) {
-            return all;
-        }
-        String end = prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
-        return after.orElse(prefix).compareTo(end) >= 0 ? Collections.emptyNavigableMap() : all.headMap(end, false);
+    /** Chooses the items that a read shows. Empty for a read that shows none. */
+    public Optional<Prepared<Answer>> prepare(Command.Read read) {
+        return Optional.ofNullable(
+                switch (read) {
+                    case Command.GetWork(var id) -> one(table.presentSummary(id));
+                    case Command.ListWork list -> list(list);
+                    case QueueCommands.Search search -> search(search);
+                    case QueueCommands.ReadEnded feed -> ended(feed).answer();
+                    case QueueCommands.ReadAsWorker by -> readAsWorker(by);
+                    default -> null;
+                });
     }
 
-    Answer search(QueueCommands.Search by) {
-        Page page = new Page(by.limit(), by.brief());
-        for (WorkItem item : by.newestFirst()
-                ? newest(by)
-                : range(table, by.filter().prefix(), by.after()).values()) {
-            if (by.filter().matches(item) && !page.add(item)) {
-                WorkItem last = page.items.getLast();
-                return new QueueAnswers.Found(
-                        page.items, Optional.of(by.newestFirst() ? Long.toString(last.sequence()) : last.id()));
+    private static Prepared<Answer> one(WorkSummary item) {
+        return Prepared.item(item, true).map(Answer.Work::new);
+    }
+
+    private Prepared<Answer> list(Command.ListWork by) {
+        Filter filter = new Filter("", by.type(), by.status(), by.node());
+        Page page = new Page(by.limit(), false);
+        for (WorkSummary item : table.range("", by.after())) {
+            if (filter.matches(item) && !page.add(item, item.documentBytes())) {
+                return page.answer(items -> new Answer.WorkPage(items, true));
             }
         }
-        return new QueueAnswers.Found(page.items, Optional.empty());
+        return page.answer(items -> new Answer.WorkPage(items, false));
+    }
+
+    private Prepared<Answer> search(QueueCommands.Search by) {
+        Page page = new Page(Math.max(1, by.limit()), by.brief());
+        for (WorkSummary item :
+                by.newestFirst() ? newest(by) : table.range(by.filter().prefix(), by.after())) {
+            if (by.filter().matches(item) && !page.add(item)) {
+                WorkSummary last = page.items.getLast();
+                String next = by.newestFirst() ? Long.toString(last.sequence()) : last.id();
+                return page.answer(items -> new QueueAnswers.Found(items, Optional.of(next)));
+            }
+        }
+        return page.answer(items -> new QueueAnswers.Found(items, Optional.empty()));
     }
 
     /** Returns one item more than fits on the page. A scan is fast enough, and an index would cost memory. */
-    private Collection<WorkItem> newest(QueueCommands.Search by) {
+    private Collection<WorkSummary> newest(QueueCommands.Search by) {
         long before = by.after()
                 .filter(text -> text.matches("[0-9]{1,18}"))
                 .map(Long::parseLong)
                 .orElse(Long.MAX_VALUE);
-        PriorityQueue<WorkItem> newest = new PriorityQueue<>(BY_SEQUENCE);
-        // Later items tend to have higher ids, so most items fail the first test.
-        for (WorkItem item : range(table, by.filter().prefix(), Optional.empty())
-                .descendingMap()
-                .values()) {
-            boolean full = newest.size() > by.limit();
-            if ((!full || item.sequence() > newest.element().sequence())
-                    && item.sequence() < before
-                    && by.filter().matches(item)) {
-                newest.add(item);
-                if (full) {
-                    newest.remove();
-                }
-            }
-        }
+        PriorityQueue<WorkSummary> newest = new PriorityQueue<>(BY_SEQUENCE);
+        // Later items tend to have higher ids and to end later, so most items fail the first test.
+        Stream.concat(table.items().descendingMap().values().stream(), table.finished.newestFirst())
+                .forEach(item -> {
+                    boolean full = newest.size() > by.limit();
+                    if ((!full || item.sequence() > newest.element().sequence())
+                            && item.sequence() < before
+                            && by.filter().matches(item)) {
+                        newest.add(item);
+                        if (full) {
+                            newest.remove();
+                        }
+                    }
+                });
         return newest.stream().sorted(BY_SEQUENCE.reversed()).toList();
     }
 
     /** The refusal is the same whether or not the item exists. */
-    Answer readAsWorker(QueueCommands.ReadAsWorker by) {
-        Predicate<WorkItem> isOwn = item ->
+    private Prepared<Answer> readAsWorker(QueueCommands.ReadAsWorker by) {
+        Predicate<WorkSummary> isOwn = item ->
                 item.claimant().filter(node -> node.startsWith(by.nodePrefix())).isPresent();
-        return table.find(by.id())
+        return table.summary(by.id())
                 .filter(item -> isOwn.test(item)
                         || table.index.held().stream()
                                 .filter(isOwn)
                                 .anyMatch(
                                         held -> held.lease().history().inputs().contains(by.id())))
-                .<Answer>map(Answer.Work::new)
-                .orElseGet(() -> Answer.Refusal.of(Answer.Code.NOT_FOUND, "This worker has no such work item."));
+                .map(WorkSearch::one)
+                .orElseThrow(() -> new Refused(Answer.Code.NOT_FOUND, "This worker has no such work item."));
     }
 
     Answer count(Filter filter, long now) {
@@ -141,9 +170,11 @@ final class WorkSearch {
         }
         Map<String, Tally> byType = new TreeMap<>();
         Tally total = new Tally();
-        for (WorkItem item : range(table, filter.prefix(), Optional.empty()).values()) {
+        for (WorkSummary item : table.range(filter.prefix(), Optional.empty())) {
             if (filter.matches(item)) {
-                boolean claimable = TypeIndex.isClaimable(item) && !table.ended.uncollected.withholds(item);
+                boolean claimable = item instanceof WorkItem pending
+                        && pending.isClaimable()
+                        && !table.results().withholds(pending);
                 byType.computeIfAbsent(item.type(), type -> new Tally()).add(item, claimable, now);
                 total.add(item, claimable, now);
             }
@@ -161,7 +192,7 @@ final class WorkSearch {
         private long oldestMillis;
 
         @SuppressWarnings("EnumOrdinal")
-        void add(WorkItem item, boolean isClaimable, long now) {
+        void add(WorkSummary item, boolean isClaimable, long now) {
             byStatus[item.status().ordinal()]++;
             if (isClaimable) {
                 claimable++;
@@ -178,11 +209,37 @@ final class WorkSearch {
         }
     }
 
-    QueueAnswers.Ended ended(QueueCommands.ReadEnded by) {
+    /** A page of the feed, whose items are not read yet. */
+    public static final class Ends {
+        private final Page page;
+        private final QueueAnswers.Ended withoutItems;
+
+        private Ends(Page page, EndCursor cursor, boolean more, boolean missed) {
+            this.page = page;
+            this.withoutItems = new QueueAnswers.Ended(List.of(), cursor, more, missed);
+        }
+
+        /** Whether a long poll continues. */
+        public boolean isEmpty() {
+            return page.items.isEmpty() && withoutItems.isEmpty();
+        }
+
+        public EndCursor cursor() {
+            return withoutItems.cursor();
+        }
+
+        private Prepared<Answer> answer() {
+            return page.answer(
+                    items -> new QueueAnswers.Ended(items, cursor(), withoutItems.more(), withoutItems.missed()));
+        }
+    }
+
+    public Ends ended(QueueCommands.ReadEnded by) {
         EndedWork ended = table.ended;
         EndCursor present = new EndCursor(ended.counter(), ended.counter());
+        Page page = new Page(Math.max(1, by.limit()), by.brief());
         if (by.after().equals(EndCursor.NOW)) {
-            return new QueueAnswers.Ended(List.of(), present, false, false);
+            return new Ends(page, present, false, false);
         }
         boolean outdated = ended.isOutdated(by.after());
         boolean missed = outdated
@@ -191,15 +248,15 @@ final class WorkSearch {
                         .map(name -> sweeps.wasMissed(name, by.after()))
                         .orElseGet(() -> ended.forgotten.wasMissed(by.filter(), by.after()));
         long position = outdated ? 0 : by.after().position();
-        Page page = new Page(by.limit(), by.brief());
         int examined = 0;
-        for (WorkItem item : ended.after(position)) {
+        for (Iterator<? extends WorkSummary> rest = table.results().endedAfter(position); rest.hasNext(); ) {
+            WorkSummary item = rest.next();
             if (++examined > MAX_EXAMINED || (by.filter().matches(item) && !page.add(item))) {
-                return new QueueAnswers.Ended(page.items, new EndCursor(position, ended.counter()), true, missed);
+                return new Ends(page, new EndCursor(position, ended.counter()), true, missed);
             }
-            position = item.timeline().endNumber();
+            position = item.endNumber();
         }
-        return new QueueAnswers.Ended(page.items, present, false, missed);
+        return new Ends(page, present, false, missed);
     }
 
     /** Leaves out the documents. The latest attempt stays, because it explains a postponement. */

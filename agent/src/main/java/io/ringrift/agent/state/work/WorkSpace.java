@@ -18,12 +18,11 @@ import java.util.stream.Collectors;
  * Decides how much of the state work may take. After the upgrade, submissions leave a reserve. Half of it is for keys
  * and locks alone. The other half also takes errors, progress, histories, and a small item that would be claimed next.
  */
-final class WorkSpace {
+public final class WorkSpace {
     private static final long MAX_RESERVE = 4L << 20;
     private static final long SMALL_ITEM = 64L << 10;
 
-    final SweepRoom sweeps;
-    final ResultRoom results;
+    public final SweepRoom sweeps;
 
     private final Budget budget;
     private final WorkTable table;
@@ -31,17 +30,16 @@ final class WorkSpace {
     WorkSpace(Budget budget, WorkTable table) {
         this.budget = budget;
         this.table = table;
-        this.sweeps =
-                new SweepRoom(table.sweeps, () -> table.rules.sweeps(), budget, () -> free(reserve()), this::isBehind);
-        this.results = new ResultRoom(table, budget, sweeps);
+        this.sweeps = new SweepRoom(
+                table.sweeps,
+                () -> table.rules.sweeps(),
+                budget,
+                () -> free(reserve()),
+                sweep -> table.results().isBehind(sweep));
     }
 
     long limit() {
         return budget.limit();
-    }
-
-    private boolean isBehind(String sweep) {
-        return table.rules.keepsResults() ? results.isBehind(sweep) : sweeps.isBehind(sweep);
     }
 
     /** Whether an unfinished item may grow by this much. */
@@ -69,11 +67,6 @@ final class WorkSpace {
         }
     }
 
-    /** What the results that wait to be acknowledged may take together. */
-    long resultRoom() {
-        return Math.max(budget.limit() - reserve() - budget.unfinished(), budget.limit() / 8);
-    }
-
     private long free(long reserved) {
         return budget.limit() - reserved - budget.unfinished() - budget.uncollected();
     }
@@ -92,7 +85,8 @@ final class WorkSpace {
         }
     }
 
-    private long reserve() {
+    /** What submissions leave for keys and locks. */
+    public long reserve() {
         return table.rules.keepsReserve() ? Math.min(budget.limit() / 16, MAX_RESERVE) : 0;
     }
 
@@ -123,7 +117,7 @@ final class WorkSpace {
         sweeps.largest().stream().findFirst().ifPresent(name -> details.put("sweep", name));
         return new Refused(
                 Answer.Code.LIMIT_EXCEEDED,
-                message + sweeps.describeLargest() + results.describeLargestType()
+                message + sweeps.describeLargest() + table.results().describeLargestType()
                         + " More memory for the agents raises the limit.",
                 details);
     }

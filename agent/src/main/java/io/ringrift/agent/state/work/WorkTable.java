@@ -1,61 +1,85 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.finished.Archive;
+import io.ringrift.agent.state.finished.FinishedIndex;
+import io.ringrift.agent.state.finished.FinishedItem;
+import io.ringrift.agent.state.finished.Prepared;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.model.released.ItemCodec;
 import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.sweep.SweepTable;
-import io.ringrift.agent.state.timeline.Reading;
 import io.ringrift.agent.state.timeline.Timeline;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Stores the work items, and keeps their index and their share of the budget current. A completed item that unfinished
- * work has as an input is kept: it is not forgotten, and it counts towards the limit like unfinished work.
+ * Stores the work items, and keeps their indexes and their share of the budget current. Unfinished items are in the
+ * heap. Finished ones are in the archive, or under the rules of stored logs in the heap too.
  */
-final class WorkTable {
-    final WorkIndex index = new WorkIndex();
+public final class WorkTable {
+    public final WorkIndex index = new WorkIndex();
+    public final SweepTable sweeps = new SweepTable(() -> this.rules.sweeps());
+    public final WorkSpace space;
+    public final ClaimLanes lanes = new ClaimLanes(this::results);
+
     final RecentChanges changedItems = new RecentChanges();
-
-    final EndedWork ended;
-    final ClaimLanes lanes;
-    final WorkSpace space;
-    final SweepTable sweeps = new SweepTable(() -> this.rules.sweeps());
+    final FinishedIndex finished = new FinishedIndex();
+    final ArchivedResults archived = new ArchivedResults(this);
+    final EndedWork ended = new EndedWork();
     Rules rules = Rules.INITIAL;
-
+    Archive archive = Archive.inHeap();
     WorkObserver observer = WorkObserver.NONE;
 
     private final Budget budget;
     private final NavigableMap<String, WorkItem> items = new TreeMap<>();
-    /** For each id, the number of unfinished items that have it as an input. */
-    private final Map<String, Integer> readers = new HashMap<>();
+
+    /** For each id, those of the unfinished items that have it as an input. */
+    private final Map<String, Set<String>> readers = new HashMap<>();
 
     /** How many items need each kind of entry for their newest field. */
     private final int[] itemsByKind = new int[EntryKinds.NEWEST + 1];
 
+    private ResultRules results = archived;
     private long unfinishedBytes;
 
     WorkTable(Budget budget) {
         this.budget = budget;
         this.space = new WorkSpace(budget, this);
-        this.ended = new EndedWork(new Holds(budget, space, sweeps));
-        this.lanes = new ClaimLanes(ended.uncollected, this::goesFirst);
+    }
+
+    /** An empty table follows these rules until an entry brings today's. */
+    void beginWith(ResultRules released) {
+        results = released;
+    }
+
+    public Rules rules() {
+        return rules;
+    }
+
+    ResultRules results() {
+        return results;
     }
 
     /** Takes up the rules of this kind. Once ends have an order, it numbers the finished items by the time of their end. */
     void follow(int kind) {
         boolean hadHistory = rules.recordsHistory();
-        change(rules.after(kind));
+        change(rules.after(Math.min(kind, EntryKinds.SAFE_RESULTS)));
         if (rules.recordsHistory() && !hadHistory) {
             items.values().stream()
                     .filter(item -> item.status().isFinished())
@@ -63,6 +87,20 @@ final class WorkTable {
                     .toList()
                     .forEach(this::put);
         }
+        if (kind >= EntryKinds.ARCHIVE && !rules.archives()) {
+            moveToArchive(kind);
+        }
+    }
+
+    private void moveToArchive(int kind) {
+        List<WorkItem> all = items.values().stream()
+                .sorted(Comparator.comparingLong(WorkItem::endNumber))
+                .toList();
+        all.forEach(this::unlink);
+        items.clear();
+        rules = rules.after(kind);
+        results = archived;
+        all.forEach(item -> store(archived.beforeStoring(item, false)));
     }
 
     /** An item's lane depends on the rules. */
@@ -78,13 +116,12 @@ final class WorkTable {
     }
 
     /** Whether unfinished work has this item as an input. */
-    boolean isInput(String id) {
+    public boolean isInput(String id) {
         return readers.containsKey(id);
     }
 
-    private boolean goesFirst(WorkItem item) {
-        return space.results.governs(item)
-                && (isInput(item.id()) || item.timeline().reading().isAwaited());
+    Set<String> readersOf(String id) {
+        return readers.getOrDefault(id, Set.of());
     }
 
     /** Drops whatever a voter cannot read whose newest kind is this one. All items stay. */
@@ -120,23 +157,47 @@ final class WorkTable {
         return rules.recordsHistory() ? rules.snapshotVersion() : Formats.of(items.values(), ItemCodec::version);
     }
 
-    /** The bytes of all items that cannot be forgotten yet. */
+    /** The bytes of all items in the heap that cannot be forgotten yet. */
     long pinnedBytes() {
         return unfinishedBytes + budget.uncollected();
     }
 
-    /** All items by id; not to be changed. */
+    /** The items in the heap by id; not to be changed. */
     NavigableMap<String, WorkItem> items() {
         return items;
     }
 
-    Optional<WorkItem> find(String id) {
+    /** Finds an item that is not in the archive. */
+    public Optional<WorkItem> inHeap(String id) {
         return Optional.ofNullable(items.get(id));
     }
 
+    Optional<WorkSummary> summary(String id) {
+        WorkItem item = items.get(id);
+        return item != null ? Optional.of(item) : finished.find(id).map(WorkSummary.class::cast);
+    }
+
     /** Refuses with NOT_FOUND if there is none. */
-    WorkItem present(String id) {
-        return find(id).orElseThrow(() -> ended.notFound(id));
+    WorkSummary presentSummary(String id) {
+        return summary(id).orElseThrow(() -> ended.notFound(id, rules));
+    }
+
+    /** Refuses with NOT_FOUND if there is none. It may read the disk, so call it before a command changes anything. */
+    public WorkItem present(String id) {
+        return read(presentSummary(id), true);
+    }
+
+    /** @param whole if false, only the start of the outcome is needed */
+    WorkItem read(WorkSummary summary, boolean whole) {
+        return summary instanceof WorkItem item ? item : archive.read(Prepared.item(summary, whole));
+    }
+
+    /** The items whose ids have this prefix and come after the given one, in the order of their ids. */
+    Iterable<WorkSummary> range(String prefix, Optional<String> after) {
+        String from = after.filter(id -> id.compareTo(prefix) >= 0).orElse(prefix);
+        boolean inclusive = !after.equals(Optional.of(from));
+        return () -> new MergedRange(
+                prefix, items.tailMap(from, inclusive).values().iterator(), finished.from(from, inclusive));
     }
 
     /** Stores an item that may have stopped waiting. After the upgrade, its time in the queue counts from then. */
@@ -145,23 +206,22 @@ final class WorkTable {
     }
 
     /** Adds the item, or replaces the one with its id. Returns it as it is stored. */
-    WorkItem put(WorkItem changed) {
-        WorkItem before = items.get(changed.id());
+    public WorkItem put(WorkItem changed) {
+        WorkSummary before = summary(changed.id()).orElse(null);
         boolean wasReading = before != null && !before.status().isFinished();
         boolean ends = wasReading && changed.status().isFinished();
-        WorkItem fitting = rules.keepsResults() ? withCurrentHold(changed) : ends ? withHoldIfItFits(changed) : changed;
+        WorkItem fitting = results.beforeStoring(changed, ends);
         if (before != null) {
             unlink(before);
         }
-        WorkItem item = rules.recordsHistory() ? ended.numbered(fitting) : fitting;
-        items.put(item.id(), item);
-        link(item);
+        WorkItem item = rules.recordsHistory() ? ended.numbered(fitting, results::hasEndNumber) : fitting;
+        store(item);
         noteChange(item);
         if (ends) {
             sweeps.noteEnded(item);
         }
         if (wasReading == item.status().isFinished()) {
-            countReader(item, wasReading ? -1 : 1);
+            countReader(item, !wasReading);
         }
         if (item.status().isFinished() && (before == null || wasReading)) {
             observer.finished(item);
@@ -169,38 +229,59 @@ final class WorkTable {
         return item;
     }
 
-    /** Drops what no longer applies in the item's status. */
-    private static WorkItem withCurrentHold(WorkItem item) {
-        Reading reading = item.timeline().reading();
-        if (reading.equals(Reading.NONE) || item.status().isHeld()) {
-            return item;
+    private void store(WorkItem item) {
+        if (rules.archives() && item.status().isFinished()) {
+            items.remove(item.id());
+            link(archive.add(item));
+        } else {
+            items.put(item.id(), item);
+            link(item);
         }
-        if (!item.status().isFinished()) {
-            return reading.waitsAtWorker() ? item.with(reading.withWaitingSinceMillis(0)) : item;
-        }
-        WorkItem ended = item.with(Reading.forUpTo(reading.untilReadMillis()));
-        return ResultRoom.keepsHold(ended) ? ended : ended.with(ended.timeline().withHoldMillis(0));
     }
 
-    /** Under the older rules, a result that has no room is still taken, so that its worker comes free. It may then be forgotten. */
-    private WorkItem withHoldIfItFits(WorkItem item) {
-        boolean losesHold = item.isOfSweep()
-                && item.timeline().holdMillis() > 0
-                && !space.sweeps.keepsHold(item, item.outcome().length);
-        return losesHold ? item.with(item.timeline().withHoldMillis(0)) : item;
+    /** Adds a finished item of a snapshot or a backup. */
+    void add(FinishedItem item) {
+        link(item);
     }
 
-    void remove(WorkItem item) {
+    /** @param isExplicit whether it replaces a default hold for good */
+    void hold(WorkSummary summary, long millis, boolean isExplicit) {
+        if (summary instanceof FinishedItem item) {
+            replace(item, item.withHoldMillis(millis).withHeldByDefault(item.heldByDefault() && !isExplicit));
+        } else if (summary instanceof WorkItem item) {
+            WorkItem held = item.with(item.timeline().withHoldMillis(millis));
+            put(isExplicit ? held.with(held.timeline().reading().withUntilReadMillis(0)) : held);
+        }
+    }
+
+    /** Returns the item as it is stored. An empty name takes it out of its sweep. */
+    WorkSummary moveToSweep(WorkSummary summary, String sweep, long number) {
+        if (summary instanceof FinishedItem item) {
+            return replace(item, item.withSweep(sweep.intern()));
+        }
+        return put(((WorkItem) summary).withSweep(sweep).withNumber(number));
+    }
+
+    private FinishedItem replace(FinishedItem before, FinishedItem after) {
+        if (!before.equals(after)) {
+            unlink(before);
+            link(after);
+            noteChange(after);
+        }
+        return after;
+    }
+
+    public void remove(WorkSummary item) {
         unlink(item);
         items.remove(item.id());
         noteChange(item);
-        if (!item.status().isFinished()) {
-            countReader(item, -1);
+        if (item instanceof WorkItem unfinished && !item.status().isFinished()) {
+            countReader(unfinished, false);
         }
     }
 
     /** Removes a finished item, and remembers that it was there. */
-    void forget(WorkItem item, long now) {
+    void forget(WorkSummary item, long now) {
         remove(item);
         if (rules.recordsHistory()) {
             ended.noteForgotten(item, now);
@@ -215,49 +296,70 @@ final class WorkTable {
         sweeps.find(sweep).ifPresent(found -> index.changedTypes.add(found.type()));
     }
 
-    private void noteChange(WorkItem item) {
+    private void noteChange(WorkSummary item) {
         changedItems.add(item.id());
         index.changedTypes.add(item.type());
     }
 
-    private void countReader(WorkItem reader, int step) {
+    private void countReader(WorkItem reader, boolean reads) {
         for (String id : reader.lease().history().inputs()) {
-            Optional<WorkItem> input = find(id).filter(item -> item.status() == WorkItem.Status.COMPLETED);
-            input.ifPresent(this::unlink);
-            find(id).ifPresent(lanes::remove);
-            readers.merge(id, step, (count, more) -> count + more == 0 ? null : count + more);
-            find(id).ifPresent(lanes::add);
-            input.ifPresent(this::link);
+            boolean wasInput = isInput(id);
+            Set<String> others = readersOf(id);
+            boolean changes = reads ? !wasInput : others.size() == 1;
+            relink(changes ? List.of(id) : List.of(), () -> {
+                if (reads) {
+                    readers.computeIfAbsent(id, same -> new TreeSet<>()).add(reader.id());
+                } else if (changes) {
+                    readers.remove(id);
+                } else if (wasInput) {
+                    others.remove(reader.id());
+                }
+            });
         }
     }
 
-    private void link(WorkItem item) {
-        boolean kept = isKept(item);
-        index.add(item, kept);
-        lanes.add(item);
-        sweeps.link(item);
-        space.results.count(item, 1);
-        itemsByKind[RowSchemas.ITEM.kind(item)]++;
-        ended.add(item, kept);
-        unfinishedBytes += item.status().isFinished() && !kept ? 0 : item.size();
-        budget.add(item.size(), item.status().isFinished() && !kept);
+    /** Makes a change that decides where these items belong in the indexes. */
+    void relink(Collection<String> ids, Runnable change) {
+        List<WorkSummary> affected =
+                ids.stream().flatMap(id -> summary(id).stream()).toList();
+        affected.forEach(this::unlink);
+        change.run();
+        affected.forEach(this::link);
+        affected.forEach(item -> index.changedTypes.add(item.type()));
     }
 
-    private void unlink(WorkItem item) {
-        boolean kept = isKept(item);
-        index.remove(item, kept);
-        lanes.remove(item);
-        sweeps.unlink(item);
-        space.results.count(item, -1);
-        itemsByKind[RowSchemas.ITEM.kind(item)]--;
-        ended.remove(item, kept);
-        unfinishedBytes -= item.status().isFinished() && !kept ? 0 : item.size();
-        budget.remove(item.size(), item.status().isFinished() && !kept);
+    private void link(WorkSummary summary) {
+        index.add(summary, summary instanceof WorkItem item && lanes.add(item));
+        sweeps.link(summary);
+        if (summary instanceof FinishedItem item) {
+            finished.add(item, isKept(item));
+        } else {
+            count((WorkItem) summary, 1);
+        }
     }
 
-    private boolean isKept(WorkItem item) {
-        return item.status() == WorkItem.Status.COMPLETED
-                && readers.containsKey(item.id())
-                && item.timeline().holdMillis() == 0;
+    private void unlink(WorkSummary summary) {
+        index.remove(summary);
+        sweeps.unlink(summary);
+        if (summary instanceof FinishedItem item) {
+            finished.remove(item, isKept(item));
+        } else {
+            lanes.remove((WorkItem) summary);
+            count((WorkItem) summary, -1);
+        }
+    }
+
+    private void count(WorkItem item, int sign) {
+        boolean kept = isKept(item);
+        boolean isForgettable = item.status().isFinished() && !kept;
+        results.count(item, kept, sign);
+        itemsByKind[RowSchemas.ITEM.kind(item)] += sign;
+        unfinishedBytes += isForgettable ? 0 : sign * item.size();
+        budget.add(sign * item.size(), isForgettable);
+    }
+
+    /** Whether its result is kept for dependants, and not for a hold. */
+    boolean isKept(WorkSummary item) {
+        return item.status() == Status.COMPLETED && item.holdMillis() == 0 && isInput(item.id());
     }
 }

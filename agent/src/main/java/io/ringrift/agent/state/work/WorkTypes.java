@@ -6,8 +6,10 @@ import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -80,6 +82,21 @@ public final class WorkTypes {
                         .thenComparing(Comparator.naturalOrder()))
                 .map(type -> counts(type, now))
                 .toList();
+    }
+
+    /** The types that have pending items whose results would have no room. */
+    public List<RoomCommands.WaitingType> waitingForRoom() {
+        return lanes.typesUnderPressure().stream()
+                .sorted()
+                .map(type -> new RoomCommands.WaitingType(type, lanes.withheld(type, false)))
+                .filter(type -> type.items() > 0)
+                .limit(MAX_TYPES)
+                .toList();
+    }
+
+    /** The first item of each lane that waits for room. */
+    public List<WorkItem> firstWaitingForRoom() {
+        return lanes.typesUnderPressure().stream().flatMap(lanes::withheldHeads).toList();
     }
 
     /** Whether one more item of this type may be claimed. */

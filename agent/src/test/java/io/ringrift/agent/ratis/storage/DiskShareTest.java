@@ -12,7 +12,7 @@ class DiskShareTest {
 
     @Test
     void aSmallStateFitsTwiceOnASmallVolume() {
-        DiskShare share = new DiskShare(64 * MEBI, 0, MEBI / 2);
+        DiskShare share = new DiskShare(64 * MEBI, 0, MEBI / 2, 0);
 
         assertThat(share.keepsTwo()).isTrue();
         assertThat(share.room()).isEqualTo(Room.ENOUGH);
@@ -22,7 +22,7 @@ class DiskShareTest {
     @Test
     void whatItSaysStaysTheSameWhileTheLogGrowsAndIsPurged() {
         for (long log = 0; log < 48; log++) {
-            DiskShare share = new DiskShare((64 - log) * MEBI, log * MEBI, MEBI);
+            DiskShare share = new DiskShare((64 - log) * MEBI, log * MEBI, MEBI, 0);
 
             assertThat(share.room()).isEqualTo(Room.ENOUGH);
             assertThat(share.logLimit()).isEqualTo(8 * MEBI);
@@ -31,16 +31,16 @@ class DiskShareTest {
 
     @Test
     void aSnapshotCostsNoMoreThanTheLogBeforeIt() {
-        assertThat(new DiskShare(1024 * MEBI, 0, 24 * MEBI).logLimit()).isEqualTo(24 * MEBI);
+        assertThat(new DiskShare(1024 * MEBI, 0, 24 * MEBI, 0).logLimit()).isEqualTo(24 * MEBI);
     }
 
     /** From where on the disk is told of, nothing is added, and nothing is written. */
     @Test
     void theLessThereIsTheLessMayBeWritten() {
-        assertThat(new DiskShare(200 * MEBI, 0, 20 * MEBI).room()).isEqualTo(Room.ENOUGH);
-        assertThat(new DiskShare(80 * MEBI, 0, 20 * MEBI).room()).isEqualTo(Room.LOW);
-        assertThat(new DiskShare(60 * MEBI, 0, 20 * MEBI).room()).isEqualTo(Room.SHORT);
-        assertThat(new DiskShare(2 * MEBI, 200 * MEBI, 20 * MEBI).room()).isEqualTo(Room.NONE);
+        assertThat(new DiskShare(200 * MEBI, 0, 20 * MEBI, 0).room()).isEqualTo(Room.ENOUGH);
+        assertThat(new DiskShare(80 * MEBI, 0, 20 * MEBI, 0).room()).isEqualTo(Room.LOW);
+        assertThat(new DiskShare(60 * MEBI, 0, 20 * MEBI, 0).room()).isEqualTo(Room.SHORT);
+        assertThat(new DiskShare(2 * MEBI, 200 * MEBI, 20 * MEBI, 0).room()).isEqualTo(Room.NONE);
     }
 
     /** While nothing is refused, what comes next fits at the worst moment too. */
@@ -48,7 +48,7 @@ class DiskShareTest {
     void whatIsTakenFits() {
         for (long volume = 16; volume < 1024; volume += 7) {
             for (long snapshot = 0; snapshot < 48; snapshot++) {
-                DiskShare share = new DiskShare(volume * MEBI, 0, snapshot * MEBI);
+                DiskShare share = new DiskShare(volume * MEBI, 0, snapshot * MEBI, 0);
                 int kept = share.keepsTwo() ? 2 : 1;
                 long most = (kept + 1) * share.snapshot() + kept * share.logLimit() + 2L * LogLimits.SEGMENT;
 

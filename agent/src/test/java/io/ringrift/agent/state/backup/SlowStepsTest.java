@@ -3,6 +3,7 @@ package io.ringrift.agent.state.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.Replica;
+import io.ringrift.agent.state.model.SlowSteps;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.ringrift.agent.state.model.released;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
-import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.timeline.EndCursor;
 import java.io.IOException;
 import java.util.BitSet;
@@ -50,7 +50,7 @@ public final class ForgottenIds {
     }
 
     /** @param keepMillis how long a completed item would have stayed */
-    public void add(WorkItem item, long counter, long keepMillis, long now) {
+    public void add(WorkSummary item, long counter, long keepMillis, long now) {
         String start = start(item.id());
         Block before = blocks.remove(start);
         boolean current = before != null && now < before.millis() + keepMillis;
@@ -59,7 +59,7 @@ public final class ForgottenIds {
             completed.set(bit(item.id(), start));
         }
         String type = before == null || before.type().equals(item.type()) ? item.type() : "";
-        long endNumber = Math.max(item.timeline().endNumber(), before == null ? 0 : before.endNumber());
+        long endNumber = Math.max(item.endNumber(), before == null ? 0 : before.endNumber());
         put(new Block(start, type, endNumber, counter, now, completed));
     }
 

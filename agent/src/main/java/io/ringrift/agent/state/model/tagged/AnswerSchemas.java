@@ -17,6 +17,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Receipt;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.SweepCommands.Progress;
 import io.ringrift.agent.state.model.WorkItem;
@@ -84,6 +85,14 @@ public final class AnswerSchemas {
             field(1, list(PROGRESS), SweepCommands.Found::sweeps),
             field(2, NUMBER, SweepCommands.Found::more));
 
+    private static final Schema<RoomCommands.WaitingType> WAITING_TYPE = Schema.of(
+            RoomCommands.WaitingType.class,
+            field(1, TEXT, RoomCommands.WaitingType::type),
+            field(2, NUMBER, RoomCommands.WaitingType::items));
+
+    private static final Schema<Answer.Waiting> WAITING =
+            Schema.of(Answer.Waiting.class, field(1, list(WAITING_TYPE), Answer.Waiting::types));
+
     public static final OneOf<Answer> ALL = new OneOf<>(List.<Choice<? extends Answer>>of(
             new Choice<>(1, 0, ADDED),
             new Choice<>(2, 0, CLAIMED),
@@ -94,7 +103,8 @@ public final class AnswerSchemas {
             new Choice<>(7, 0, ENDED),
             new Choice<>(8, TAGGED, PROGRESS),
             new Choice<>(9, TAGGED, SWEEP_SUBMITTED),
-            new Choice<>(10, TAGGED, SWEEPS_FOUND)));
+            new Choice<>(10, TAGGED, SWEEPS_FOUND),
+            new Choice<>(11, EntryKinds.ARCHIVE, WAITING)));
 
     private AnswerSchemas() {}
 }

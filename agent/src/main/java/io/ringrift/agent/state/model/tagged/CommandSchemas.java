@@ -12,6 +12,7 @@ import static io.ringrift.agent.state.codec.FieldTypes.optional;
 import static io.ringrift.agent.state.codec.FieldTypes.texts;
 import static io.ringrift.agent.state.codec.FieldTypes.upTo;
 import static io.ringrift.agent.state.codec.Schema.field;
+import static io.ringrift.agent.state.model.EntryKinds.ARCHIVE;
 import static io.ringrift.agent.state.model.EntryKinds.SAFE_RESULTS;
 import static io.ringrift.agent.state.model.EntryKinds.TAGGED;
 
@@ -30,6 +31,8 @@ import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.QueueCommands.ReadEnded;
 import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.QueueCommands.Search;
+import io.ringrift.agent.state.model.ResultGroup;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.timeline.EndCursor;
@@ -110,7 +113,7 @@ public final class CommandSchemas {
 
     private static final Schema<RestoreVersioned> RESTORE = Schema.of(
             RestoreVersioned.class,
-            field(1, upTo(Formats.NEWEST), RestoreVersioned::version),
+            field(1, upTo(Formats.NEWEST_IN_HEAP), RestoreVersioned::version),
             field(2, NUMBER, RestoreVersioned::id),
             field(3, INTEGER, RestoreVersioned::piece),
             field(4, FLAG, RestoreVersioned::last),
@@ -152,6 +155,33 @@ public final class CommandSchemas {
             field(2, SCOPE, SweepCommands.Search::scope),
             field(3, PAGE, SweepCommands.Search::limit));
 
+    public static final Schema<RoomCommands.Limit> LIMIT = Schema.of(
+            RoomCommands.Limit.class,
+            field(1, NUMBER, RoomCommands.Limit::bytes),
+            field(2, NUMBER, RoomCommands.Limit::indexBytes),
+            field(3, INTEGER, RoomCommands.Limit::records));
+
+    private static final Schema<RoomCommands.Forget> FORGET =
+            Schema.of(RoomCommands.Forget.class, field(1, list(NUMBER), RoomCommands.Forget::endNumbers));
+
+    private static final Schema<ResultGroup> GROUP = Schema.of(
+            ResultGroup.class,
+            field(1, TEXT, ResultGroup::type),
+            field(2, TEXT, ResultGroup::prefix),
+            field(3, FLAG, ResultGroup::inputs));
+
+    public static final Schema<RoomCommands.Withhold> WITHHOLD = Schema.of(
+            RoomCommands.Withhold.class,
+            field(1, list(GROUP), RoomCommands.Withhold::groups),
+            field(2, FLAG, RoomCommands.Withhold::all),
+            field(3, texts(), RoomCommands.Withhold::except));
+
+    private static final Schema<RoomCommands.RestoreFinished> RESTORE_FINISHED = Schema.of(
+            RoomCommands.RestoreFinished.class,
+            field(1, NUMBER, RoomCommands.RestoreFinished::id),
+            field(2, INTEGER, RoomCommands.RestoreFinished::piece),
+            field(3, BYTES, RoomCommands.RestoreFinished::content));
+
     public static final OneOf<Command> ALL = new OneOf<>(List.<Choice<? extends Command>>of(
             new Choice<>(1, 0, ADD),
             new Choice<>(2, 0, SUBMIT),
@@ -164,7 +194,12 @@ public final class CommandSchemas {
             new Choice<>(9, TAGGED, SUBMIT_SWEEP),
             new Choice<>(10, TAGGED, SWEEP_HEARTBEAT),
             new Choice<>(11, TAGGED, GET_SWEEP),
-            new Choice<>(12, TAGGED, SEARCH_SWEEPS)));
+            new Choice<>(12, TAGGED, SEARCH_SWEEPS),
+            new Choice<>(13, ARCHIVE, LIMIT),
+            new Choice<>(14, ARCHIVE, FORGET),
+            new Choice<>(15, ARCHIVE, WITHHOLD),
+            new Choice<>(16, ARCHIVE, RESTORE_FINISHED),
+            new Choice<>(17, ARCHIVE, Schema.of(RoomCommands.CountWaiting.class))));
 
     private CommandSchemas() {}
 }

@@ -1,4 +1,4 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.work.released;
 
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;

@@ -1,10 +1,10 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.work.released;
 
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.released.UncollectedResults;
-import io.ringrift.agent.state.sweep.SweepRoom;
 import io.ringrift.agent.state.sweep.SweepTable;
+import io.ringrift.agent.state.work.WorkTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /**
  * The ended items that wait for their submitter's acknowledgement, and the back-pressure that bounds them. A sweep with a
- * record follows {@link SweepRoom}. Any other item with a hold follows the rules of 0.3.0. Once results are never dropped,
+ * record follows {@link SweepResults}. Any other item with a hold follows the rules of 0.3.0. Once results are never dropped,
  * {@link ResultRoom} decides for sweeps and for default holds.
  */
 final class Holds {
@@ -21,20 +21,22 @@ final class Holds {
 
     private final Budget budget;
     private final SweepTable records;
-    private final SweepRoom sweeps;
+    private final SweepResults sweeps;
     private final ResultRoom results;
     private final NavigableSet<WorkItem> byExpiry =
             new TreeSet<>(Comparator.comparingLong(Holds::expiresMillis).thenComparingLong(WorkItem::sequence));
 
-    Holds(Budget budget, WorkSpace space, SweepTable records) {
+    Holds(Budget budget, WorkTable table, SweepResults sweeps, ResultRoom results) {
         this.budget = budget;
-        this.records = records;
-        this.sweeps = space.sweeps;
-        this.results = space.results;
-        this.withoutRecord = new UncollectedResults(budget, space::resultRoom);
+        this.records = table.sweeps;
+        this.sweeps = sweeps;
+        this.results = results;
+        this.withoutRecord = new UncollectedResults(
+                budget,
+                () -> Math.max(budget.limit() - table.space.reserve() - budget.unfinished(), budget.limit() / 8));
     }
 
-    static long expiresMillis(WorkItem item) {
+    private static long expiresMillis(WorkItem item) {
         return item.changedMillis() + item.timeline().holdMillis();
     }
 
@@ -86,9 +88,5 @@ final class Holds {
 
     private static boolean isExplicitSingle(WorkItem item) {
         return !item.isOfSweep() && !item.timeline().reading().isByDefault();
-    }
-
-    boolean withholds(WorkItem pending) {
-        return isBehind(pending) && !isAwaited(pending);
     }
 }

@@ -1,14 +1,17 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.work.released;
 
-import static io.ringrift.agent.state.work.ResultRoom.reading;
+import static io.ringrift.agent.state.work.released.ResultRoom.reading;
 
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.work.AttemptRecorder;
+import io.ringrift.agent.state.work.WorkErrors;
+import io.ringrift.agent.state.work.WorkTable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -25,12 +28,15 @@ final class ResultAdmission {
 
     private final WorkTable table;
     private final ResultRoom room;
+    private final Budget budget;
     private final AttemptRecorder attempts;
     private final BooleanSupplier hasClaimable;
 
-    ResultAdmission(WorkTable table, AttemptRecorder attempts, BooleanSupplier hasClaimable) {
+    ResultAdmission(
+            WorkTable table, ResultRoom room, Budget budget, AttemptRecorder attempts, BooleanSupplier hasClaimable) {
         this.table = table;
-        this.room = table.space.results;
+        this.room = room;
+        this.budget = budget;
         this.attempts = attempts;
         this.hasClaimable = hasClaimable;
     }
@@ -77,15 +83,6 @@ final class ResultAdmission {
         throw noRoom(running);
     }
 
-    /** Spares the log a result that it has refused before, and would refuse again without any change. */
-    Optional<Answer> earlyRefusal(WorkItem item, long bytes, long now) {
-        boolean waits = reading(item).waitsAtWorker()
-                && !table.isInput(item.id())
-                && !room.fits(item, bytes)
-                && !mustReturn(item, now);
-        return waits ? Optional.of(noRoom(item).answer()) : Optional.empty();
-    }
-
     private boolean mustReturn(WorkItem waiting, long now) {
         long waited = now - reading(waiting).waitingSinceMillis();
         long patience = room.needsWorker(waiting) ? PATIENCE_IF_NEEDED_MILLIS : PATIENCE_MILLIS;
@@ -94,7 +91,7 @@ final class ResultAdmission {
 
     private void failDependants(WorkItem input, int bytes, long now) {
         byte[] error = WorkErrors.quoted("its inputs exceed the memory limit: the result of work " + input.id() + " ("
-                + bytes + " bytes) does not fit into the replicated state of " + table.space.limit() + " bytes. Store"
+                + bytes + " bytes) does not fit into the replicated state of " + budget.limit() + " bytes. Store"
                 + " large results elsewhere and return their address, or raise spec.agent.resources.limits.memory");
         for (String id : List.copyOf(table.index.dependents(input.id()))) {
             WorkItem dependant = table.present(id);
@@ -107,8 +104,15 @@ final class ResultAdmission {
     private static Refused noRoom(WorkItem item) {
         return new Refused(
                 Answer.Code.LIMIT_EXCEEDED,
-                "The result of work " + item.id() + " " + item.whyItWaitsForRoom()
+                "The result of work " + item.id() + " " + whyItWaits(item)
                         + ". Keep sending heartbeats, and report it again.",
                 Map.of("work_id", item.id(), "reason", "uncollected", "retry", "later"));
+    }
+
+    private static String whyItWaits(WorkItem item) {
+        String selection = item.isOfSweep() ? "--sweep " + item.sweep() : "--type " + item.type();
+        return "waits for room until earlier results have been read. Read them (ringrift work results --collect "
+                + selection + "), give them up (ringrift work release " + selection
+                + "), or give the agents more memory";
     }
 }

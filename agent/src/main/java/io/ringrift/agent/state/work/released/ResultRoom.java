@@ -1,4 +1,4 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.work.released;
 
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Sweep;
@@ -6,8 +6,7 @@ import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.sweep.SweepRoom;
 import io.ringrift.agent.state.timeline.Reading;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import io.ringrift.agent.state.work.WorkTable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,13 +26,14 @@ final class ResultRoom {
 
     private static final int CLAIM_PERCENT = 75;
     private static final int REPORT_PERCENT = 85;
-    private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
+
     private static final Comparator<WorkItem> IN_ORDER =
             Comparator.comparingLong(WorkItem::number).thenComparingLong(WorkItem::sequence);
 
     private final WorkTable table;
     private final Budget budget;
     private final SweepRoom sweeps;
+    private final SweepResults readers;
     private final Map<Key, Group> groups = new HashMap<>();
     private final NavigableSet<WorkItem> awaited = new TreeSet<>(
             Comparator.comparingLong((WorkItem item) -> reading(item).awaitedUntilMillis())
@@ -61,10 +61,11 @@ final class ResultRoom {
         }
     }
 
-    ResultRoom(WorkTable table, Budget budget, SweepRoom sweeps) {
+    ResultRoom(WorkTable table, Budget budget, SweepResults readers) {
         this.table = table;
         this.budget = budget;
-        this.sweeps = sweeps;
+        this.sweeps = table.space.sweeps;
+        this.readers = readers;
     }
 
     static Reading reading(WorkItem item) {
@@ -76,19 +77,18 @@ final class ResultRoom {
         if (!reading(ended).isByDefault()) {
             return true;
         }
-        if (ended.status() != Status.COMPLETED) {
-            return ended.isOfSweep() && ended.status() == Status.FAILED;
-        }
-        return ended.isOfSweep() ? !Arrays.equals(ended.outcome(), NOTHING) : ended.outcome().length > SMALL_RESULT;
+        return ended.isOfSweep()
+                ? ended.isWorthHolding()
+                : ended.status() == Status.COMPLETED && ended.outcome().length > SMALL_RESULT;
     }
 
     /** Single items with an explicit hold have rules of their own, which never drop a result either. */
     boolean governs(WorkItem item) {
-        return table.rules.keepsResults() && isGrouped(item);
+        return table.rules().keepsResults() && isGrouped(item);
     }
 
     boolean mayWithhold() {
-        return table.rules.keepsResults() && !groups.isEmpty();
+        return table.rules().keepsResults() && !groups.isEmpty();
     }
 
     /** @param sign 1 for an item that is added, -1 for one that is removed */
@@ -126,7 +126,7 @@ final class ResultRoom {
         long expected = expectedBytes(item);
         int percent = reading(item).isByDefault()
                 ? CLAIM_PERCENT
-                : table.rules.sweeps().resultPercent();
+                : table.rules().sweeps().resultPercent();
         return expected > 0 && expected > withinShare(item, percent);
     }
 
@@ -166,7 +166,7 @@ final class ResultRoom {
     }
 
     private boolean mayStart(WorkItem item) {
-        return TypeIndex.isClaimable(item) && governs(item) && (!isBehind(item) || isNeeded(item));
+        return item.isClaimable() && governs(item) && (!isBehind(item) || isNeeded(item));
     }
 
     /** A sentence for a refusal, with a space before it; empty if no single item's result is held by default. */
@@ -225,7 +225,7 @@ final class ResultRoom {
     }
 
     private boolean isCollected(WorkItem item) {
-        return item.isOfSweep() && sweeps.isRead(item.sweep());
+        return item.isOfSweep() && readers.isRead(item.sweep());
     }
 
     private static boolean isGrouped(WorkItem item) {

@@ -1,0 +1,24 @@
+package io.ringrift.agent.state.finished;
+
+import io.ringrift.agent.state.model.Answer;
+
+/** The row of a finished item cannot be read from this voter's disk. */
+public final class UnreadableRowException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean temporary;
+
+    /** @param temporary the file was replaced since the read began, so a new read will succeed */
+    public UnreadableRowException(String message, boolean temporary) {
+        super(message, null, false, false);
+        this.temporary = temporary;
+    }
+
+    public Answer answer() {
+        return Answer.Refusal.of(Answer.Code.UNREADABLE, getMessage());
+    }
+
+    public boolean isTemporary() {
+        return temporary;
+    }
+}

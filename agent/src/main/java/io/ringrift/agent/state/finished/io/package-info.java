@@ -1,0 +1,2 @@
+/** The files of finished work on a voter's volume. */
+package io.ringrift.agent.state.finished.io;

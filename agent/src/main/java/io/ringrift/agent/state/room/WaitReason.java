@@ -1,0 +1,30 @@
+package io.ringrift.agent.state.room;
+
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.regex.Pattern;
+
+/** Says why a pending item waits for room, with commands that are safe to paste. */
+public final class WaitReason {
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.:/-]*");
+
+    private WaitReason() {}
+
+    /** Continues a sentence about the item or its result. */
+    public static String of(WorkItem item) {
+        if (item.holdMillis() == 0) {
+            return "waits for room until the work that depends on earlier results of the type " + item.type()
+                    + " has ended. Give that work a worker, or cancel it";
+        }
+        String name = item.isOfSweep() ? item.sweep() : item.type();
+        String selection = (item.isOfSweep() ? "--sweep" : "--type") + argument(name);
+        String file = name.replaceAll("[^A-Za-z0-9_.-]|^[.-]", "_") + ".jsonl";
+        return "waits for room until earlier results have been collected. Collect them (ringrift work results --collect "
+                + selection + " >> " + file
+                + "), or give them up, so that they may be forgotten (ringrift work release "
+                + selection + ")";
+    }
+
+    private static String argument(String name) {
+        return PLAIN.matcher(name).matches() ? " " + name : "='" + name.replace("'", "'\\''") + "'";
+    }
+}
