@@ -167,6 +167,8 @@ class UnnoticedRolloutIT {
                 .flatMap(
                         pod -> kubernetes.client().pods().resource(pod).getLog().lines())
                 .filter(line -> line.contains(ring.fullName()) && !line.contains("VotersShare"))
+                // The API server refuses a new kind as an owner until it has read its own discovery again.
+                .filter(line -> !line.contains("cannot find RESTMapping"))
                 .toList();
         assertThat(lines).noneMatch(line -> line.contains("WARN") || line.contains("ERROR"));
         assertThat(lines).filteredOn(line -> line.contains("LeaderElected")).hasSize(1);
