@@ -7,7 +7,10 @@ from pathlib import Path
 import pytest
 
 from ringrift.cli import main
+from ringrift.cli.inputs import parse_configs
 from ringrift.cli.spreadsheets import looks_like_csv, read_csv
+from ringrift.values import encode
+from ringrift.work import new_work
 
 ROWS = [
     {"name": "Zoë, 1", "lr": 0.001, "batch": 32, "warm": True, "shard": "007"},
@@ -39,7 +42,7 @@ def test_a_sheet_is_read_however_it_was_saved(
     with pytest.raises(SystemExit, match="0"):
         main(["work", "add", "train", f"@{tmp_path / name}", "--dry-run"])
 
-    assert capsys.readouterr().out.splitlines() == [json.dumps(row, ensure_ascii=False) for row in ROWS]
+    assert [json.loads(line) for line in capsys.readouterr().out.splitlines()] == ROWS
 
 
 @pytest.mark.parametrize("encoding", ["cp1250", "utf-16", "utf-16-le"])
@@ -59,19 +62,10 @@ def test_another_encoding_has_to_be_named(tmp_path: Path, capsys: pytest.Capture
 @pytest.mark.parametrize(
     ("cells", "problem"),
     [
-        ("3.10 3.9 3.1", "line 4 has '3.1'.*the same value as '3.10' in line 2"),
-        ("1000 1e3", "the same value"),
-        ("1 1.0", "the same value"),
-        ("0.10000000000000000001 0.10000000000000000002", "the same value"),
-        ("vero waar", "the same value"),
-        ("3.9 3.10", "line 3 has '3.10'.*version.*--decimal"),
-        ("3.10 3.11", "version"),
-        ("3.10 3.10", "version"),
         ("TRUE auto FALSE", "line 3 has 'auto'.*neither TRUE nor FALSE"),
         ("x a y", "line 3 equals the header"),
-        ("+48123456789 +4930123456", "plus"),
-        ("-0500 +0100", "leading zeros"),
-        ("01.10 12.30", "leading zeros"),
+        ("1 1234e567", "1234e567"),
+        ("1 " + "9" * 64, "line 3.*63 characters"),
     ],
 )
 def test_a_cell_that_its_type_would_change_is_refused_unless_it_is_text(cells: str, problem: str) -> None:
@@ -91,6 +85,11 @@ def test_a_cell_that_its_type_would_change_is_refused_unless_it_is_text(cells: s
         ("1.0 2.25 10", [1, 2.25, 10]),
         ("3,10 3,9", [3.1, 3.9]),
         ("+1 -1", [1, -1]),
+        ("+1 +2", [1, 2]),
+        ("49.90", [49.9]),
+        ("1.80 1.75", [1.8, 1.75]),
+        ("12.50 7", [12.5, 7]),
+        ("1 1.0 1e0", [1, 1, 1]),
     ],
 )
 def test_plain_numbers_need_no_option(cells: str, numbers: list[float]) -> None:
@@ -100,11 +99,65 @@ def test_plain_numbers_need_no_option(cells: str, numbers: list[float]) -> None:
 
 
 @pytest.mark.parametrize(
+    ("cell", "stored", "printed"),
+    [
+        ("2.10", "2.10", "2.1"),
+        ("2025,10", "2025.10", "2025.1"),
+        ("1234e56", "1234e56", "1.234e+59"),
+        ("0.10000000000000000001", "0.10000000000000000001", "0.1"),
+        ("12345678901234567891", "12345678901234567891", "1.2345678901234567e+19"),
+        ("+4930123", "4930123", "4930123"),
+        ("-.50", "-0.50", "-0.5"),
+        ("5.", "5.0", "5.0"),
+    ],
+)
+def test_a_number_keeps_its_digits_and_a_difference_is_named_once(
+    cell: str, stored: str, printed: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    sheet = f"a;b\n3;7\n{cell};8\n{cell};9"
+
+    assert f'"config":{{"a":{stored},"b":8}}' in encode(new_work("t", read_csv(sheet, "")[1])).decode()
+    assert read_csv(sheet, "", as_text=["a"])[1]["a"] == cell
+
+    [note] = caplog.messages
+    assert f"{cell!r} in line 3" in note and f"as {printed}." in note and note.endswith("--text a")
+
+
+def test_a_number_in_json_keeps_its_digits() -> None:
+    [config] = parse_configs('{"a": [2.10]}', "")
+
+    assert b'{"a":[2.10]}' in encode(new_work("t", config))
+
+
+@pytest.mark.parametrize("code", ["007", "01.10", "-0500", "0123e45"])
+def test_leading_zeros_make_a_column_text(code: str) -> None:
+    assert read_csv(f"a\n12\n{code}", "") == [{"a": "12"}, {"a": code}]
+
+
+@pytest.mark.parametrize(("name", "text"), [("s.csv", "a,b"), ("s.csv", "a\n\n"), ("s", "a;b\r\n"), ("s.json", "[]")])
+@pytest.mark.parametrize("options", [[], ["--wait", "--json"], ["--id", "night", "--array", "1-3"]])
+def test_no_rows_give_no_work(
+    tmp_path: Path,
+    capsys: pytest.CaptureFixture[str],
+    caplog: pytest.LogCaptureFixture,
+    name: str,
+    text: str,
+    options: list[str],
+) -> None:
+    (tmp_path / name).write_text(text)
+
+    with pytest.raises(SystemExit, match="0"):
+        main(["work", "add", "train", f"@{tmp_path / name}", *options])
+
+    assert not capsys.readouterr().out and "no work was added" in caplog.text
+
+
+@pytest.mark.parametrize(
     ("text", "problem"),
     [
         ("a,b\n1,2\ninf,3", "line 3 has 'inf' in the column 'a', which is not a finite number.*--text a"),
         ("a,b\n1,2\nauto,3", "line 3 has 'auto'"),
-        ("a,b\n1,1e999", "b in line 2 is 1e999"),
+        ("a,b\n1,1e999", "line 2 has '1e999'.*--text b"),
         ('a,b\n"64,128",0.5', "'64,128'.*two ways.*--decimal"),
         ("a;b\n1.000;2", "'1.000'.*two ways"),
         ("a;b\n0.5;0,5", "'0,5'.*two ways"),
@@ -117,7 +170,6 @@ def test_plain_numbers_need_no_option(cells: str, numbers: list[float]) -> None:
         ("Words of March\n\nword\napple", "line 1 .* may be a title"),
         ("# exported today\nword\napple", "line 1 .* may be a title"),
         (",a\n1042,x\n77,y", "'1042' in column 1.*Name the column"),
-        ("a,b\n", "no rows"),
         ("", "empty"),
         ("```csv\nword\napple\n```", "line 1 has a Markdown code fence"),
     ],
@@ -140,13 +192,12 @@ def test_a_cell_that_loses_its_type_to_its_column_is_named(caplog: pytest.LogCap
 def test_options_decide_what_is_ambiguous() -> None:
     assert read_csv("a;b\n1.000;1.10", "", decimal=",", as_text=["b"]) == [{"a": 1000, "b": "1.10"}]
     assert read_csv("a;b\n1.500,5;2", "") == [{"a": 1500.5, "b": 2}]
-    assert read_csv("a\n3.10\n3.9", "", decimal=".") == [{"a": 3.1}, {"a": 3.9}]
     assert read_csv("op,n\nsum,1", "", as_text=["op"]) == [{"op": "sum", "n": 1}]
     assert read_csv("#tag\nx", "", as_text=["#tag"]) == [{"#tag": "x"}]
     assert read_csv("prompt\none; two", "", delimiter=",") == [{"prompt": "one; two"}]
 
 
-@pytest.mark.parametrize("text", ['{"a": 1, "b": 2}\n{"a": 1, "b": 2}', "a: [1, 2]\nb: [3, 4]", "a,b"])
+@pytest.mark.parametrize("text", ['{"a": 1, "b": 2}\n{"a": 1, "b": 2}', "a: [1, 2]\nb: [3, 4]", "a,b", "a=1,b=2\n"])
 def test_other_formats_are_not_taken_for_csv(text: str) -> None:
     assert not looks_like_csv(text)
 
@@ -179,10 +230,8 @@ def test_a_text_column_keeps_its_whitespace(text: str, code: str) -> None:
     assert [row["code"] for row in read_csv(text, "", as_text=["code"])] == [code]
 
 
-def test_an_indent_is_refused_but_padding_is_not() -> None:
-    with pytest.raises(ValueError, match=r"line 2 has '  y' in the column 'b'.*--text b$"):
-        read_csv("n, a,b\n 1, x,  y", "")
-    assert read_csv("n, a,b\n 1, x,  TRUE", "") == [{"n": 1, "a": "x", "b": True}]
+def test_spaces_before_values_are_padding() -> None:
+    assert read_csv("n, a,b,c\n 1, x,  y,  TRUE", "") == [{"n": 1, "a": "x", "b": "y", "c": True}]
 
 
 LINES = '{"a": 1, "b": 2}\n{"a": 3, "b": 4}\n'

@@ -13,6 +13,7 @@ import logging
 import math
 import numbers
 import os
+import re
 import reprlib
 import types
 import uuid
@@ -23,14 +24,44 @@ from typing import Any
 
 MAX_PROGRESS_BYTES = 4_000
 # Agents refuse numbers of more than 64 characters, and documents that are nested more than 32 deep.
-_MAX_INTEGER = 10**63
+MAX_NUMBER_LENGTH = 63
+_MAX_INTEGER = 10**MAX_NUMBER_LENGTH
 _MAX_DEPTH = 32
 _SHORT_TEXT = 200
-_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+# The json module cannot write a number's own digits, so a marked string stands in for them.
+_MARK = uuid.uuid4().hex
+_MARKED = re.compile(f'"{_MARK}([^"]*)"')
 _MAX_WARNINGS = 50
 
 log = logging.getLogger("ringrift")
 _warned: set[tuple[Any, ...]] = set()
+
+
+class ExactNumber(float):
+    """A number that remembers how it was written, so that 1.10 is not stored or shown as 1.1."""
+
+    def __init__(self, text: str) -> None:
+        self.text = text
+
+
+class Digits:
+    """An `ExactNumber` on its way to an `ExactEncoder`. It is no float, because the json module writes those itself."""
+
+    def __init__(self, number: ExactNumber) -> None:
+        self.text = number.text
+
+
+class ExactEncoder(json.JSONEncoder):
+    """Also writes `Digits`."""
+
+    def default(self, o: Any) -> Any:
+        return _MARK + o.text if isinstance(o, Digits) else super().default(o)
+
+    def encode(self, o: Any) -> str:
+        return _MARKED.sub(r"\1", text) if _MARK in (text := super().encode(o)) else text
+
+
+_ENCODER = ExactEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
 def encode(value: Any) -> bytes:
@@ -143,8 +174,10 @@ class _Converter:
             raise _Unfit(f"a {type(value).__name__} cannot be written as JSON: {describe(error)}", path) from None
 
     def _convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
-        if value is None or isinstance(value, bool):
+        if value is None or isinstance(value, (bool, Digits)):
             return value
+        if isinstance(value, ExactNumber):
+            return Digits(value)
         if isinstance(value, str):
             return str.__str__(value)
         if isinstance(value, int):
@@ -191,7 +224,7 @@ class _Checker(_Converter):
         if isinstance(value, (int, float)) and isinstance(converted, str) and self._refuse_numbers:
             number = "a number of more than 63 digits" if isinstance(value, int) else converted
             raise _Unfit(f"{number} cannot be sent as JSON; use a finite number, None or a string", path)
-        is_same = isinstance(converted, (int, float)) and converted == value
+        is_same = isinstance(converted, Digits) or (isinstance(converted, (int, float)) and converted == value)
         if not (is_same or value is None or isinstance(value, (str, Mapping, list, tuple))):
             arrives = f"the {type(converted).__name__} {describe(converted, 60)}"
             self._warn(type(value), path, f"is of the type {type(value).__name__}, and arrives as {arrives}")

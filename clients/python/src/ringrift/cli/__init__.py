@@ -36,10 +36,10 @@ from ..output.fields import FieldFormatter
 from ..signals import die_of
 from ..terminal import escaped
 from ..transport import is_from_proxy
+from ..values import ExactNumber
 from . import cluster, jobs, keys, local, page, queue
 from .commands import FORBIDDEN, NOT_NOW, REFUSED, UNAVAILABLE, USAGE, Arguments, Run, common_options
 from .guard import EndedByCtrlC
-from .tables import ExactNumber
 
 STATUSES = f"""exit status:
   0   success

@@ -153,7 +153,7 @@ class _Configs:
 
 def _read(parsed: Arguments) -> _Configs:
     configs, is_table = ([None], False) if parsed.config is None else _read_file(parsed)
-    if parsed.array is None:
+    if parsed.array is None or not configs:
         return _Configs(lambda: enumerate(configs, 1), len(configs), is_table or len(configs) > 1)
     shared = configs[0] or {}
     if len(configs) > 1 or "index" in shared:
@@ -202,6 +202,11 @@ async def _add(client: AsyncClient, parsed: Arguments) -> int:
     if parsed.id == "" or (parsed.skip_existing and parsed.id is None):
         raise ValueError("--id is missing or empty; is a variable unset?")
     configs = _read(parsed)
+    if configs.count == 0:
+        log.warning("%s has no rows, so no work was added.", source_of(parsed.config))
+        if parsed.json and not (parsed.wait or parsed.dry_run):
+            print_answer([], parsed, str)
+        return 0
     if parsed.dry_run:
         for _, config in configs.numbered():
             print(as_json(config or {}))

@@ -8,8 +8,8 @@ import shlex
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from ..values import describe
-from .inputs import read_float
+from ..values import MAX_NUMBER_LENGTH, ExactNumber, describe
+from .inputs import fits_a_float
 
 Column = Sequence[tuple[int, str]]
 
@@ -22,7 +22,9 @@ _NOT_FINITE = re.compile(r"[-+]?(nan|inf|infinity)|#(n/a|div/0!|value!|num!|ref!
 _INTEGER = re.compile(r"[-+]?[0-9]+")
 _LEADING_ZERO = re.compile(r"0[0-9]+")
 _PADDED = re.compile(r"[-+]?0[0-9]")
-_VERSION = re.compile(r"([0-9]+)(?:\.(0|[1-9][0-9]*))?")
+_PARTS = re.compile(r"\+?(-?)([0-9]*)(\.[0-9]*)?(.*)")
+# JavaScript and jq read whole numbers as floats too.
+_LARGEST_EXACT = 2**53
 _FORMULA_TEXT = re.compile(r'="([^"]*)"')
 _OTHER_MARK = {".": ",", ",": "."}
 # Each of these is by decimal mark.
@@ -51,20 +53,27 @@ class CellReader:
         """An empty cell is None."""
         filled = [(line, text) for line, cell in column if (text := _trimmed(cell))]
         if all(is_truth_value(text) for _, text in filled):
-            _refuse_merging(name, [(line, text.lower(), text.lower() in _TRUE) for line, text in filled])
             return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
         is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
-        if is_code or 2 * sum(is_numeric(text) for _, text in filled) < len(filled):
+        is_padded = any(_PADDED.match(text) and is_numeric(text) for _, text in filled)
+        if is_code or is_padded or 2 * sum(is_numeric(text) for _, text in filled) < len(filled):
             if not is_code:
                 _refuse_stray_text(name, filled)
                 _warn_if_mixed(name, filled)
             return [_text(cell) for _, cell in column]
-        _refuse_codes(name, filled)
-        cells = [(line, self._ungrouped(text)) for line, text in filled]
-        numbers = {line: self._number(name, line, text) for line, text in cells}
-        _refuse_merging(name, [(line, text, numbers[line]) for line, text in cells])
-        if not (self._is_given and self._mark == "."):
-            _refuse_versions(name, filled)
+        numbers = {line: self._number(name, line, self._ungrouped(text)) for line, text in filled}
+        for line, text in filled:
+            if (printed := _printed(numbers[line])) != self._ungrouped(text).replace(",", "."):
+                log.warning(
+                    "The column %r is read as numbers, so a program may print %s in line %d as %s. "
+                    "To keep the column as text, use --text %s",
+                    name,
+                    describe(text, 40),
+                    line,
+                    printed,
+                    shlex.quote(name),
+                )
+                break
         return [numbers.get(line) for line, _ in column]
 
     def _ungrouped(self, text: str) -> str:
@@ -73,65 +82,42 @@ class CellReader:
         return text
 
     def _number(self, name: str, line: int, text: str) -> int | float:
-        if _INTEGER.fullmatch(text):
-            return int(text)
         if _DECIMAL[self._mark].fullmatch(text) and (self._is_sure or not _GROUPED[","].fullmatch(text)):
-            return read_float(f"{name} in line {line}", text.replace(",", "."))
+            digits = _PARTS.sub(_in_json, text.replace(",", "."), count=1)
+            if len(digits) > MAX_NUMBER_LENGTH or not fits_a_float(digits):
+                problem = f"which is beyond a 64-bit number of up to {MAX_NUMBER_LENGTH} characters"
+                raise _refusal(name, line, text, problem, "Correct the cell,")
+            return int(digits) if _INTEGER.fullmatch(digits) else ExactNumber(digits)
         is_ambiguous = is_numeric(text) and not _NOT_FINITE.fullmatch(text) and not self._is_given
         problem = "which can be read in two ways" if is_ambiguous else "which is not a finite number"
         way_out = (
             "Set the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
         )
-        raise refusal(name, line, text, problem, way_out)
+        raise _refusal(name, line, text, problem, way_out)
 
 
-def refusal(name: str, line: int, text: str, problem: str, way_out: str) -> ValueError:
+def _refusal(name: str, line: int, text: str, problem: str, way_out: str) -> ValueError:
     return ValueError(
         f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
         f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
     )
 
 
-def _refuse_codes(name: str, filled: Column) -> None:
-    """Beside negative numbers, a plus is only a sign. Elsewhere it may begin a phone number."""
-    has_negatives = any(text.startswith("-") for _, text in filled)
-    for line, text in filled:
-        if _PADDED.match(text) and is_numeric(text):
-            raise refusal(name, line, text, "which would lose its leading zeros as a number", "Remove them,")
-        if text.startswith("+") and not has_negatives and is_numeric(text):
-            raise refusal(name, line, text, "which would lose its plus as a number", "Remove the plus signs,")
+def _in_json(number: re.Match[str]) -> str:
+    """JSON allows no plus, and needs a digit on both sides of the point."""
+    sign, whole, fraction, exponent = number.groups("")
+    return sign + (whole or "0") + (".0" if fraction == "." else fraction) + exponent
 
 
-def _refuse_merging(name: str, cells: Iterable[tuple[int, str, float]]) -> None:
-    """:param cells: each one's line, text and value"""
-    first: dict[float, tuple[int, str]] = {}
-    for line, text, value in cells:
-        other_line, other = first.setdefault(value, (line, text))
-        if other != text:
-            problem = f"which would become the same value as {describe(other, 40)} in line {other_line}"
-            raise refusal(name, line, text, problem, "Write both alike,")
-
-
-def _refuse_versions(name: str, filled: Column) -> None:
-    """Only in a column such as 9.90 and 12.50 is it plain that a last zero just fills the decimal places."""
-    padded = next(((line, text) for line, text in filled if "." in text[:-2] and text.endswith("0")), None)
-    if padded is None:
-        return
-    versions = [found for _, text in filled if (found := _VERSION.fullmatch(text))]
-    if len(versions) < len(filled):
-        return
-    places, majors = {len(found[2] or "") for found in versions}, {found[1] for found in versions}
-    is_one_series = len(majors) == 1 and majors != {"0"}
-    if len(places) > 1 or is_one_series:
-        problem = "which may be a version, and would lose its last zero as a number"
-        raise refusal(name, *padded, problem, "Confirm numbers with --decimal .")
+def _printed(number: float) -> str:
+    return repr(number if abs(number) <= _LARGEST_EXACT else float(number))
 
 
 def _refuse_stray_text(name: str, filled: Column) -> None:
     """One cell must not turn a column of truth values into text, because a job would take "FALSE" for true."""
     others = [(line, text) for line, text in filled if not is_truth_value(text)]
     if 2 * len(others) <= len(filled):
-        raise refusal(name, *others[0], "which is neither TRUE nor FALSE", "Correct or empty the cell,")
+        raise _refusal(name, *others[0], "which is neither TRUE nor FALSE", "Correct or empty the cell,")
 
 
 def _warn_if_mixed(name: str, filled: Column) -> None:

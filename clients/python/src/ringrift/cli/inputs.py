@@ -7,13 +7,11 @@ import math
 import re
 import sys
 from collections.abc import Sequence
-from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
 from ..decoding import decode
-from ..values import describe
-from .tables import ExactNumber
+from ..values import MAX_NUMBER_LENGTH, ExactNumber, describe
 
 FENCES = ("```", "~~~")
 _MAX_BYTES = 2**30
@@ -106,7 +104,7 @@ def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
                 line = _line(text, start)
                 raise ValueError(f"the config in line {line} of {source} is {describe(config, 60)}; {allowed}")
             configs.append(config)
-    if not configs:
+    if end == 0:
         raise ValueError(f"the config in {source} is empty; {allowed}. Leave it out for work without a config")
     return configs
 
@@ -154,15 +152,17 @@ def _numbers(field: str, value: Any) -> Any:
     """Checks numbers only now, when their field is known."""
     if isinstance(value, list):
         return [_numbers(field, entry) for entry in value]
-    return read_float(repr(field), value.text) if isinstance(value, ExactNumber) else value
+    if not isinstance(value, ExactNumber):
+        return value
+    if not fits_a_float(value.text):
+        raise ValueError(f"{field!r} is {value.text}; use a finite 64-bit number, null or a string")
+    return value if len(value.text) <= MAX_NUMBER_LENGTH else float(value)
 
 
-def read_float(field: str, text: str) -> float:
-    """Refuses a number that would reach the worker as something else."""
+def fits_a_float(text: str) -> bool:
+    """Whether a number reaches the worker without becoming infinite or zero."""
     number = float(text)
-    if not math.isfinite(number) or (number == 0 and Decimal(text) != 0):
-        raise ValueError(f"{field} is {text}; use a finite 64-bit number, null or a string")
-    return number
+    return math.isfinite(number) and (number != 0 or not re.match(r"[^eE]*[1-9]", text))
 
 
 def _line(text: str, position: int) -> int:

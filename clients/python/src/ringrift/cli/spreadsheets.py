@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..values import describe
-from .cells import CellReader, Column, is_numeric, is_truth_value, refusal
+from .cells import CellReader, Column, is_numeric
 from .inputs import FENCES, looks_like_json
 
 Row = tuple[int, list[str]]
@@ -33,8 +33,9 @@ def looks_like_csv(text: str) -> bool:
     """For input whose name does not tell."""
     start = text[:100_000].lstrip("\ufeff \t\r\n")
     lines = start.splitlines()
+    is_lone_header = start.endswith("\n") and not re.search("[=:]", start)
     return (
-        len(lines) > 1
+        (len(lines) > 1 or is_lone_header)
         and not looks_like_json(lines)
         and not _YAML.match(start)
         and _delimiter("\n".join(lines)) is not None
@@ -58,16 +59,14 @@ def read_csv(
         if unknown := [name for name in as_text if name not in columns]:
             raise ValueError(f"--text {unknown[0]} names no column; the columns are {', '.join(columns)}")
         rows = _without_repeated_header(header, rows, source, as_text)
-        if not rows:
-            raise ValueError("it has a header, but no rows")
-        if header[0].strip() not in as_text:
+        if rows and header[0].strip() not in as_text:
             _refuse_totals(header[0].strip(), rows[-1])
         cells: dict[str, Column] = {
             name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()
         }
-        if indents := _indents(text, delimiter):
-            for name, index in columns.items():
-                cells[name] = _indented(name, cells[name], indents.get(index, {}), line, is_text=name in as_text)
+        indents = _indents(text, delimiter) if as_text else {}
+        for name in set(as_text):
+            cells[name] = _indented(cells[name], indents.get(columns[name], {}), line)
         reader = CellReader([column for name, column in cells.items() if name not in as_text], delimiter, decimal)
         values = [
             [cell or None for _, cell in column] if name in as_text else reader.read(name, column)
@@ -114,16 +113,10 @@ def _indents(text: str, delimiter: str) -> dict[int, dict[int, int]]:
     return indents
 
 
-def _indented(name: str, column: Column, indents: dict[int, int], header_line: int, is_text: bool) -> Column:
+def _indented(column: Column, indents: dict[int, int], header_line: int) -> Column:
     """Gives a text column its leading spaces back, except for the padding that its header has too."""
     padding = indents.get(header_line, 0)
-    if is_text:
-        return [(line, " " * (indents.get(line, 0) - padding) + cell) for line, cell in column]
-    for line, cell in column:
-        indent, text = indents.get(line, 0) - padding, cell.strip()
-        if indent > 0 and text and not is_numeric(text) and not is_truth_value(text):
-            raise refusal(name, line, " " * indent + cell, "which would lose its leading spaces", "Remove them,")
-    return column
+    return [(line, " " * (indents.get(line, 0) - padding) + cell) for line, cell in column]
 
 
 def _without_repeated_header(header: list[str], rows: list[Row], source: str, as_text: Sequence[str]) -> list[Row]:

@@ -6,11 +6,11 @@ import dataclasses
 import json
 import re
 import sys
-import uuid
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..terminal import columns_of, escaped, is_unicode, shortened, width
+from ..values import Digits, ExactEncoder, ExactNumber
 
 WIDEST = 60
 _NARROWEST = 12
@@ -20,37 +20,24 @@ _NAMES = ("work_id", "work_type", "node_id", "key", "sweep")
 _CONTROLS = re.compile("[\x7f-\x9f]")
 
 
-class ExactNumber(float):
-    """A number that remembers how it was written, so that a stored 1.10 is not shown as 1.1."""
-
-    def __init__(self, text: str) -> None:
-        self.text = text
-
-
 def shown(value: Any) -> str:
     return value if isinstance(value, str) else as_json(value)
 
 
 def as_json(value: Any, indent: int | None = None) -> str:
     """Writes JSON in which each `ExactNumber` has the digits that it was read with."""
-    # The json module cannot write a number's own text, so a marked string stands in for it.
-    mark = uuid.uuid4().hex
 
     def marked(part: Any) -> Any:
         if isinstance(part, ExactNumber):
-            return mark + part.text
+            return Digits(part)
         if isinstance(part, (list, tuple)):
             return [marked(entry) for entry in part]
         if isinstance(part, dict):
             return {name: marked(entry) for name, entry in part.items()}
         return marked(vars(part)) if dataclasses.is_dataclass(part) else part
 
-    text = json.dumps(marked(value), indent=indent, ensure_ascii=not is_unicode(sys.stdout))
-    text = _CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
-    if mark not in text:
-        return text
-    first, *rest = text.split(f'"{mark}')
-    return first + "".join(piece.replace('"', "", 1) for piece in rest)
+    text = json.dumps(marked(value), cls=ExactEncoder, indent=indent, ensure_ascii=not is_unicode(sys.stdout))
+    return _CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
 def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str], widest: int = WIDEST) -> str:

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..errors import Forbidden, NotFound
 from ..transport import Request, segment
-from ..values import encode
+from ..values import encode, plain
 from .feed import read_each
 
 
@@ -33,7 +33,7 @@ async def with_stored_configs(request: Request, items: Sequence[dict[str, Any]])
         with suppress(NotFound, Forbidden):
             stored = (await request("GET", f"/work/{segment(item['work_id'])}", timeout=None))["config"]
             if canonical(encode(stored)) == canonical(encode(item.get("config") or {})):
-                return {**item, "config": stored}
+                return {**item, "config": plain(stored)}
         return item
 
     return await read_each(replaced, items)

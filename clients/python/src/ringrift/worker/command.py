@@ -15,7 +15,7 @@ from typing import Any
 
 from ..decoding import decode
 from ..suspension import SUSPENDED_FILE_VARIABLE
-from ..values import as_progress, cut, encode
+from ..values import ExactEncoder, as_progress, cut, encode, plain
 from .handle import Work
 from .mailbox import scratch_directory
 from .outcome import MAX_RESULT_BYTES, SIGNALLED, Outcome
@@ -66,7 +66,7 @@ class CommandExecution(SupervisedExecution):
                 "RINGRIFT_WORK_FINISHED_FILE": str(finished),
                 SUSPENDED_FILE_VARIABLE: str(suspended),
             }
-            document = json.dumps(self._work.config)
+            document = json.dumps(plain(self._work.config), cls=ExactEncoder)
             config.write_text(document)
             if len(document) <= _MAX_VARIABLE_BYTES:
                 environment["RINGRIFT_WORK_CONFIG"] = document
