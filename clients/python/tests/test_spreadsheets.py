@@ -234,6 +234,10 @@ def test_spaces_before_values_are_padding() -> None:
     assert read_csv("n, a,b,c\n 1, x,  y,  TRUE", "") == [{"n": 1, "a": "x", "b": "y", "c": True}]
 
 
+def test_spaces_after_values_are_padding_unless_they_are_quoted() -> None:
+    assert read_csv('a,b,c\nx ,"y , z ",5" disk  ', "") == [{"a": "x", "b": "y , z ", "c": '5" disk'}]
+
+
 LINES = '{"a": 1, "b": 2}\n{"a": 3, "b": 4}\n'
 
 

@@ -61,12 +61,8 @@ def read_csv(
         rows = _without_repeated_header(header, rows, source, as_text)
         if rows and header[0].strip() not in as_text:
             _refuse_totals(header[0].strip(), rows[-1])
-        cells: dict[str, Column] = {
-            name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()
-        }
-        indents = _indents(text, delimiter) if as_text else {}
-        for name in set(as_text):
-            cells[name] = _indented(cells[name], indents.get(columns[name], {}), line)
+        marked = _with_marked_spaces([(line, header), *rows], text, delimiter)
+        cells = {name: _column(marked, index, is_text=name in as_text) for name, index in columns.items()}
         reader = CellReader([column for name, column in cells.items() if name not in as_text], delimiter, decimal)
         values = [
             [cell or None for _, cell in column] if name in as_text else reader.read(name, column)
@@ -101,22 +97,20 @@ def _refuse_totals(first_column: str, last: Row) -> None:
         )
 
 
-def _indents(text: str, delimiter: str) -> dict[int, dict[int, int]]:
-    """The leading spaces of unquoted cells, by column and line. `_rows` skips them, to find quotes after ", "."""
-    marked, count = re.subn(rf'(?<![^\n{re.escape(delimiter)}])(?= +(?![ "]))', _MARK, text)
-    indents: dict[int, dict[int, int]] = {}
-    if count and delimiter != " ":
-        for line, cells in _rows(marked, delimiter, strict=False):
-            for index, cell in enumerate(cells):
-                if cell.startswith(_MARK):
-                    indents.setdefault(index, {})[line] = len(cell) - len(cell[1:].lstrip(" ")) - 1
-    return indents
+def _with_marked_spaces(rows: list[Row], text: str, delimiter: str) -> list[Row]:
+    """Marks the spaces around unquoted cells, because the csv module does not tell which cells had quotes."""
+    inside = rf"[^\n{re.escape(delimiter)}]"
+    marked, count = re.subn(rf'(?<!{inside})(?= +(?![ "]))|(?<= )(?!{inside})', _MARK, text)
+    cells = dict(_rows(marked, delimiter, strict=False) if count and delimiter != " " else rows)
+    return [(line, cells[line]) for line, _ in rows]
 
 
-def _indented(column: Column, indents: dict[int, int], header_line: int) -> Column:
-    """Gives a text column its leading spaces back, except for the padding that its header has too."""
-    padding = indents.get(header_line, 0)
-    return [(line, " " * (indents.get(line, 0) - padding) + cell) for line, cell in column]
+def _column(marked: list[Row], index: int, is_text: bool) -> Column:
+    """The cells below the header, without padding. In a text column, only what its header has too is padding."""
+    (_, name), *cells = ((line, _cell(row, index)) for line, row in marked)
+    indent = len(name) - len(name.lstrip(f"{_MARK} ")) - 1 if name.startswith(_MARK) else 0
+    padding = re.compile(rf"^{_MARK} {{0,{indent}}}|{_MARK}" if is_text else rf"^{_MARK} +| +{_MARK}\Z|{_MARK}")
+    return [(line, padding.sub("", cell)) for line, cell in cells]
 
 
 def _without_repeated_header(header: list[str], rows: list[Row], source: str, as_text: Sequence[str]) -> list[Row]:
