@@ -44,21 +44,26 @@ public final class Keys {
 
     /**
      * Replaces a key's value with the function's result, and returns that. No other write is lost, and no lock is needed.
+     * Stored fields that the class lacks are kept.
      *
      * @param function gets the value, or nothing if there is no such key. It is called again if another write comes
      *     first, so it should only compute the new value
      * @throws ApiException {@code OUTCOME_UNKNOWN}: an outage hides whether the value was written; it was not written twice
+     * @throws IllegalArgumentException the value does not fit the class, or the function has changed a list whose
+     *     elements have fields that the class lacks; nothing was written
      */
     public <T> T update(String key, Class<T> type, Function<Optional<T>, T> function) {
         for (int conflicts = 0; ; conflicts++) {
             Optional<KeyValue> stored = get(key);
-            T value = function.apply(stored.map(found -> found.valueAs(type)));
+            Optional<StoredValue<T>> typed = stored.map(found -> new StoredValue<>(found, type));
+            T value = function.apply(typed.map(StoredValue::value));
             if (value == null) {
                 throw new IllegalArgumentException("The function that updates the key " + key
                         + " returned null: it must return the new value. To store null, use put.");
             }
+            Object whole = typed.isPresent() ? typed.get().replacedBy(value) : value;
             try {
-                put(key, value, stored.map(KeyValue::version).orElse(0L));
+                put(key, whole, stored.map(KeyValue::version).orElse(0L));
                 return value;
             } catch (ApiException refused) {
                 if (!refused.is("VERSION_CONFLICT")) {

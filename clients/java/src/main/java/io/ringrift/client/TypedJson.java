@@ -1,10 +1,18 @@
 package io.ringrift.client;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Reads configs, results and values as the application's own classes. */
@@ -14,6 +22,16 @@ final class TypedJson {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            // Otherwise month 3 would be April.
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .addModule(new SimpleModule("ringrift-enums").setDeserializerModifier(new NumberedEnums()))
+            // Otherwise 2 would be true, 65 would be 'A', and "" would be null.
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .withCoercionConfig(
+                    UUID.class, uuid -> uuid.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
+            // Text such as "2.10" loses nothing, and is how Python writes an exact number.
+            .withCoercionConfigDefaults(all -> all.setCoercion(CoercionInputShape.String, CoercionAction.TryConvert)
+                    .setAcceptBlankAsEmpty(false))
             // Otherwise a time would lose the part that its class cannot hold.
             .defaultLeniency(false)
             .build();
@@ -22,15 +40,17 @@ final class TypedJson {
 
     /** @param subject begins the error message, as in "The config of work a" */
     static <T> T read(JsonNode json, Class<T> type, String subject) {
-        try {
-            // From the tree, a Map would get a BigDecimal where programs expect a Double.
-            return MAPPER.readValue(json.isMissingNode() ? "null" : json.toString(), type);
+        // From the tree, a Map would get a BigDecimal where programs expect a Double.
+        try (JsonParser parser = MAPPER.createParser(json.isMissingNode() ? "null" : json.toString())) {
+            return MAPPER.readValue(new CheckedNumbers(parser), type);
         } catch (JsonProcessingException unfit) {
             // Jackson advises settings that the application cannot reach.
             String reason = String.valueOf(unfit.getOriginalMessage())
-                    .replaceFirst(" \\((set .?Deserialization|but could if coercion).*", "");
+                    .replaceFirst(" \\(((set|enable|disable) .?(Deserialization|Mapper)|but (could|might) if).*", "");
             throw new IllegalArgumentException(
                     subject + " does not fit " + type.getSimpleName() + place(unfit) + ": " + reason, unfit);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
     }
 

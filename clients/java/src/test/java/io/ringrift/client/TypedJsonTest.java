@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +60,27 @@ class TypedJsonTest {
         }
     }
 
+    @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+    private enum Numbered {
+        FIRST,
+        SECOND
+    }
+
+    private enum Coded {
+        OK,
+        CREATED;
+
+        @JsonValue
+        int code() {
+            return name().equals("OK") ? 200 : 201;
+        }
+    }
+
+    private record Enums(
+            Numbered numbered,
+            Coded coded,
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Month month) {}
+
     static List<Object> values() {
         Plan plan = new Plan(3, Optional.of(Instant.ofEpochSecond(5, 7)), List.of(Duration.ofMillis(-1_100)));
         return List.of(
@@ -68,6 +91,13 @@ class TypedJsonTest {
                         List.of(Duration.ofNanos(1), Duration.ofDays(400).plusMillis(1))),
                 new BigDecimal("0.12345678901234567890120"),
                 Double.NaN,
+                Float.NEGATIVE_INFINITY,
+                Float.MAX_VALUE,
+                0.1f,
+                'x',
+                (byte) -128,
+                URI.create(""),
+                new Enums(Numbered.SECOND, Coded.CREATED, Month.MARCH),
                 LocalDateTime.parse("2026-03-01T10:00"),
                 LocalTime.NOON,
                 MonthDay.of(3, 1),
@@ -160,13 +190,53 @@ class TypedJsonTest {
             java.time.LocalDate     | 20260301
             java.time.LocalDateTime | '2026-03-01T23:00:00Z'
             java.sql.Date           | '2026-02-30'
+            java.util.Date          | '2026-02-30'
+            java.util.Date          | ''
+            java.time.Month         | 3
+            java.time.Month         | '3'
+            java.time.Month         | ''
+            java.time.Month[]       | [3]
+            java.time.DayOfWeek     | 1
+            java.time.Year          | 2026.5
+            boolean                 | 2
+            boolean[]               | [2]
+            java.lang.Boolean       | ''
+            java.lang.Integer       | ''
+            java.lang.Integer       | ' '
+            java.lang.Integer       | 'null'
+            java.lang.Double        | ''
+            java.math.BigDecimal    | ''
+            java.math.BigInteger    | 2.5
+            java.util.OptionalInt   | 2.5
+            java.util.UUID          | ''
+            int[]                   | [null]
+            char                    | 65
+            byte                    | 200
+            short                   | 40000
+            float                   | 1e300
+            float                   | 1e-300
+            float                   | 16777217
+            float[]                 | [1e300]
+            double                  | 1e999
+            double                  | 9007199254740993
             """)
-    void aTimeThatItsClassCannotHoldIsRefused(Class<?> type, String config) throws IOException {
+    void aValueThatItsClassCannotHoldIsRefused(Class<?> type, String config) throws IOException {
         WorkItem item = item("'config': " + config);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> item.configAs(type))
-                .withMessageContaining("does not fit " + type.getSimpleName());
+                .withMessageContaining("does not fit " + type.getSimpleName())
+                .withMessageNotContainingAny("Feature", "Coercion", "Config.");
+    }
+
+    @Test
+    void textAndNumbersAreConvertedIfNothingIsLost() throws IOException {
+        assertThat(item("'config': 2.10").configAs(String.class)).isEqualTo("2.10");
+        assertThat(item("'config': '2.10'").configAs(BigDecimal.class)).isEqualTo(new BigDecimal("2.10"));
+        assertThat(item("'config': '7'").configAs(int.class)).isEqualTo(7);
+        assertThat(item("'config': 'true'").configAs(boolean.class)).isTrue();
+        assertThat(item("'config': 7").configAs(double.class)).isEqualTo(7);
+        assertThat(item("'config': 0.0").configAs(float.class)).isZero();
     }
 
     @Test
