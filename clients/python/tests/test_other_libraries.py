@@ -1,5 +1,6 @@
 """Jobs, leaders and locks beside real libraries that patch the same functions, or keep state in threads."""
 
+import json
 import sys
 
 import pytest
@@ -25,6 +26,22 @@ def test_threads_and_processes_work_in_any_order_of_patching(environment, progra
 
     assert program.wait(120) == 0
     assert "Traceback" not in program.output()
+
+
+def test_a_web_framework_can_answer_with_an_item(client, work_type):
+    # The runs on other versions of Python collect this file without these libraries.
+    from fastapi.encoders import jsonable_encoder
+    from pydantic import TypeAdapter
+
+    client.worker(work_type)(lambda work: {"loss": 1})
+    pending = client.work.submit(work_type)
+    with working(client):
+        items = [pending, client.work.wait(pending.work_id, 60)]
+    declared = TypeAdapter(list[ringrift.WorkItem])
+
+    for answer in (jsonable_encoder(items), json.loads(declared.dump_json(items))):
+        assert [(one["status"], one.get("result")) for one in answer] == [("pending", None), ("completed", {"loss": 1})]
+    assert declared.validate_json(declared.dump_json(items)) == items
 
 
 class Base(DeclarativeBase):

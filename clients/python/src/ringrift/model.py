@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any, Literal, TypeVar
+from typing import Any, ClassVar, Literal, TypeVar
 
 from .errors import ResultsMissing, WorkFailed
 
@@ -103,28 +102,6 @@ class PastAttempt:
     error: str | None = None
 
 
-class _Result:
-    """The field `result`, which only a completed item lets a program read."""
-
-    # These read all fields together, the status among them, to print, compare or copy an item.
-    _COPIERS = (__name__, "dataclasses", "pprint", f"{__package__}.values")
-
-    def __set__(self, item: WorkItem, value: Any) -> None:
-        vars(item)["result"] = value
-
-    def __get__(self, item: WorkItem | None, owner: type) -> Any:
-        if item is None:
-            return None
-        if item.status == "completed" or sys._getframe(1).f_globals.get("__name__") in self._COPIERS:
-            return vars(item)["result"]
-        if item.is_over:
-            raise WorkFailed(item)
-        raise ResultsMissing(
-            f"The work item {item.work_id} is {item.status}, and has no result yet. "
-            "Wait for it with client.work.wait, or test is_over first."
-        )
-
-
 @dataclass(frozen=True)
 class WorkItem:
     """A work item as the cluster sees it. Times are RFC 3339.
@@ -134,7 +111,7 @@ class WorkItem:
     :ivar attempt: names the last claim
     :ivar claimed_by: the node that holds it, or held it last
     :ivar result: of a completed item. Reading it raises `WorkFailed` if the item has failed or was cancelled, and
-        `ResultsMissing` if it has not ended
+        `ResultsMissing` if it has not ended. Such an item has no `result` in `repr` and `dataclasses.asdict`
     :ivar error: the last one, of everything else
     :ivar interruptions: how often it was given back because its worker shut down; these are no attempts
     :ivar pending_reason: why it is pending: dependencies, retry_pause, not_before, postponed, paused, limit,
@@ -164,7 +141,7 @@ class WorkItem:
     created_at: str | None = None
     changed_at: str | None = None
     times_out_at: str | None = None
-    result: Any = _Result()
+    result: Any = None
     error: Any = None
     interruptions: int = 0
     pending_reason: str | None = None
@@ -182,6 +159,14 @@ class WorkItem:
         if self.history != ():
             attempts = (read(PastAttempt, one) if isinstance(one, dict) else one for one in self.history or ())
             object.__setattr__(self, "history", tuple(attempts))
+        if type(self) in (WorkItem, ItemWithoutResult):
+            object.__setattr__(self, "__class__", WorkItem if self.status == "completed" else ItemWithoutResult)
+
+    @classmethod
+    def __get_pydantic_core_schema__(cls, source: type, describe: Callable[[type], dict[str, Any]]) -> dict[str, Any]:
+        """Pydantic reads the fields of the declared class, and not those of the item's own."""
+        writer = {"type": "function-wrap", "function": lambda item, write: write(with_result_or_error(item))}
+        return {**describe(source), "serialization": writer}
 
     @property
     def last_attempt(self) -> int:
@@ -194,14 +179,38 @@ class WorkItem:
         return self.status in ENDED
 
 
-class UnsuccessfulItem(WorkItem):
-    """A failed or cancelled item from `as_completed`, whose loops read `item.result or item.error`."""
+class _MissingResult:
+    def __set__(self, item: WorkItem, value: Any) -> None:
+        vars(item)["result"] = value
 
-    result = None
+    def __get__(self, item: WorkItem | None, owner: type) -> Any:
+        if item is None:
+            return None
+        if item.is_over:
+            raise WorkFailed(item)
+        raise ResultsMissing(
+            f"The work item {item.work_id} is {item.status}, and has no result yet. "
+            "Wait for it with client.work.wait, or test is_over first."
+        )
+
+
+@dataclass(frozen=True, init=False)
+class ItemWithoutResult(WorkItem):
+    """An item that is not completed. Its `result` is no field, so whatever walks the fields never reads it."""
+
+    result: ClassVar[Any] = _MissingResult()  # type: ignore[misc]
+
+    def __dir__(self) -> list[str]:
+        """Debuggers and `inspect` read every name in this list."""
+        return [name for name in super().__dir__() if name != "result"]
+
+
+class UnsuccessfulItem(WorkItem):
+    """An item whose missing result is None, because the loops of `as_completed` read `item.result or item.error`."""
 
 
 def with_result_or_error(item: WorkItem) -> WorkItem:
-    return item if item.status == "completed" else UnsuccessfulItem(**vars(item))
+    return UnsuccessfulItem(**vars(item)) if isinstance(item, ItemWithoutResult) else item
 
 
 WorkId = str | WorkItem
