@@ -136,7 +136,7 @@ def test_a_function_that_holds_the_gil_goes_on(programs):
     source = "import ctypes\ndef start(c): ctypes.PyDLL(None).sleep(3); c.sleep(1.5); client.stop()"
     program = lead(programs, source, "fenced=True, name='stalls'")
     assert program.wait(20) == 0
-    assert "stalled for" in program.output() and len(program.output().splitlines()) == 1
+    assert "stalled for" in program.output() and program.output().count(" WARNING ") == 1
 
 
 FUNCTIONS = """

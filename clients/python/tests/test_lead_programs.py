@@ -256,12 +256,14 @@ def test_one_process_of_a_program_leads_and_another_takes_over(programs: Program
         second.logged("Cannot register")
     lead(programs, "def start(c): c.sleep(1.5); mark('other')", **environment)
     programs.marked("other")
+    second.logged("has the same name")
     assert leaders() == 1
 
     first.kill()
 
     until("its successor", lambda: leaders() == 2)
     assert ("Cannot register" in second.output()) == bool(environment)
+    assert [one.output().count("has the same name") for one in (first, second)] == [0, 1]
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
+import inspect
 import pickle
 import pprint
 import re
@@ -38,10 +40,28 @@ def test_an_item_without_a_result_raises_but_can_be_shown_and_copied(status, err
 
     with pytest.raises(error, match="w-7"):
         _ = item.result
-    assert "result=None" in repr(item)
+    assert status in repr(item) and dict(inspect.getmembers(item))["status"] == status
+    assert copy.deepcopy(item) == copy.copy(item) == item != dataclasses.replace(item, work_id="other")
+    assert dataclasses.replace(item, status="completed", result=4).result == 4
+    assert [getattr(item, field.name) for field in dataclasses.fields(item)]
+    for same in (copy.copy(item), pickle.loads(pickle.dumps(item)), dataclasses.replace(item)):
+        with pytest.raises(error):
+            _ = same.result
     assert status in pprint.pformat(item, width=20)
     assert pickle.loads(pickle.dumps(item)) == dataclasses.replace(item) == item
     assert dataclasses.asdict(item)["status"] == plain(item)["status"] == status
+
+
+def test_only_a_jobs_last_failure_is_an_error(client, work_type, caplog):
+    client.worker(work_type)(lambda work: 1 / 0)
+    item = client.work.submit(work_type, max_attempts=2, retry_seconds=0)
+
+    with working(client):
+        client.work.wait(item.work_id, 60)
+
+    first, last = [record for record in caplog.records if "failed" in record.getMessage()]
+    assert (first.levelname, last.levelname) == ("WARNING", "ERROR")
+    assert re.search("(?s)ZeroDivisionError.*Traceback.*1 / 0", last.getMessage())
 
 
 def test_as_completed_yields_a_result_or_an_error(client, work_type):

@@ -200,6 +200,7 @@ class Client:
             derived from the function and the command line
         :raises CleanupCutShort: a clean-up took longer than `grace`
         """
+        log_by_default()
         self._block(self._leader(on_start, on_stop, grace, fenced, release_on_return, name))
 
     def start_leader(

@@ -207,9 +207,11 @@ class Watch:
 
     async def _ask(self) -> None:
         last_error: type | None = None
+        refusals = 0
         while True:
-            if self._task is None:
-                await until(lambda: pod_lock.try_lock(digest(self._own.settings.urls, self._name), self))
+            if self._task is None and not self._try_pod_lock():
+                _note_sibling()
+                await until(self._try_pod_lock)
             asked = self._clock()
             try:
                 answer = await self._request()
@@ -235,10 +237,18 @@ class Watch:
                     read(Leader, answer), made, self._clock(), answer.get("may_start", False), answer.get("since_epoch")
                 )
                 self._answered.set()
+                # An agent names its first epoch only while it leads. One such answer may come from a lapse of its lease.
+                if answer.get("since_epoch") and not answer.get("is_self") and not self._may_be_running:
+                    refusals += 1
+                    if refusals == 2:
+                        _note_sibling()
                 last_error = None
                 if self._task is not None:
                     continue
             await asyncio.sleep(_ASK_EVERY)
+
+    def _try_pod_lock(self) -> bool:
+        return pod_lock.try_lock(digest(self._own.settings.urls, self._name), self)
 
     async def _request(self) -> Any:
         if self._task is None:
@@ -331,6 +341,13 @@ class Lead(Generic[C]):
             lost.cancel()
             if release:
                 watch.ended()
+
+
+def _note_sibling() -> None:
+    log.info(
+        "This leader waits, because another one in this pod has the same name. If both must run, give each its own "
+        "name, as in lead(start, name=tenant) or ringrift lead --name TENANT."
+    )
 
 
 def _check(transport: Transport, name: str | None) -> None:

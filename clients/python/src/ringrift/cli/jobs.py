@@ -83,4 +83,5 @@ async def _lock(client: AsyncClient, parsed: Arguments) -> int:
 
 async def _lead(client: AsyncClient, parsed: Arguments) -> int:
     refuse_on_windows("`ringrift lead`")
+    logging.getLogger("ringrift").setLevel(logging.INFO)
     return await as_leader(client, parsed.command, grace=parsed.grace, fenced=parsed.fenced, name=parsed.name)

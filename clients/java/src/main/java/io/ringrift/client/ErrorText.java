@@ -3,6 +3,7 @@ package io.ringrift.client;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** Makes the text of a failure, in a size and form that every agent accepts. */
 final class ErrorText {
@@ -13,12 +14,17 @@ final class ErrorText {
 
     /** The stack trace with its causes, or only the class if the exception's own methods fail. */
     static String of(Throwable thrown) {
+        return stackTrace(thrown).orElseGet(thrown.getClass()::getName);
+    }
+
+    /** Empty if the exception's own methods fail, in which case a logger would fail on it too. */
+    static Optional<String> stackTrace(Throwable thrown) {
         try {
             StringWriter text = new StringWriter();
             thrown.printStackTrace(new PrintWriter(text));
-            return cut(text.toString());
+            return Optional.of(cut(text.toString()));
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError unprintable) {
-            return thrown.getClass().getName();
+            return Optional.empty();
         }
     }
 

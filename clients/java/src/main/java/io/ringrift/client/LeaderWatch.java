@@ -37,6 +37,8 @@ final class LeaderWatch {
     private long woke = System.nanoTime();
 
     /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
+    private long refusals;
+
     private OptionalLong looked = OptionalLong.of(woke);
 
     private LeaderWatch(
@@ -179,6 +181,10 @@ final class LeaderWatch {
     }
 
     private static void await(PodLock lock) {
+        if (lock.tryLock()) {
+            return;
+        }
+        noteSibling();
         while (!lock.tryLock()) {
             Transport.sleep(ASK_EVERY, "the wait for leadership");
         }
@@ -189,7 +195,18 @@ final class LeaderWatch {
         Leader leader = Leader.of(answer);
         long sinceEpoch = answer.path("since_epoch").asLong();
         tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, look());
+        // An agent names its first epoch only while it leads. One such answer may come from a lapse of its lease.
+        if (sinceEpoch > 0 && !leader.isSelf() && !hasStarted && ++refusals == 2) {
+            noteSibling();
+        }
         notifyAll();
+    }
+
+    private static void noteSibling() {
+        Log.write(
+                Level.INFO,
+                "This leader task waits, because another one in this pod has the same name."
+                        + " If both must run, give each its own name, as in leadership().name(tenant).");
     }
 
     /** A fence rejects a superseded task, so the next start need not wait for its name. */

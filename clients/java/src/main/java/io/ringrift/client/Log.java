@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 
 /** The log of workers, leaders and locks. */
 final class Log {
@@ -16,10 +17,16 @@ final class Log {
     }
 
     static void write(Level level, String message) {
+        write(level, message, Optional.empty());
+    }
+
+    /** Error trackers take the stack trace from the exception, and group events by it. */
+    static void write(Level level, String message, Optional<Throwable> cause) {
         if (!exiting) {
-            LOGGER.log(level, message);
+            LOGGER.log(level, message, cause.orElse(null));
         } else if (level.getSeverity() >= Level.INFO.getSeverity()) {
-            System.err.println(level + ": " + message);
+            System.err.println(level + ": " + message
+                    + cause.map(thrown -> "\n" + ErrorText.of(thrown)).orElse(""));
         }
     }
 }

@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Logger;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,17 +71,31 @@ class TransportTest {
 
     @Test
     void aLeaderTaskWarnsOfAnOutageButNotOfEachRequest() throws IOException {
-        Logger logger = Logger.getLogger("io.ringrift.client");
-        List<String> lines = new CopyOnWriteArrayList<>();
-        logger.setFilter(line -> lines.add(line.getMessage()));
-        try (StubAgent agent = new StubAgent(asked -> Answer.refused(503, "NOT_READY"));
+        try (Logged logged = new Logged();
+                StubAgent agent = new StubAgent(asked -> Answer.refused(503, "NOT_READY"));
                 Leadership leadership = client(agent).build().leadership().start(cluster -> {})) {
             await().atMost(PATIENCE).until(() -> agent.asked().size() > 15);
-        } finally {
-            logger.setFilter(null);
+
+            assertThat(logged.with("Cannot determine the leader")).isNotEmpty();
+            assertThat(logged.with("POST /leader/tasks"))
+                    .noneMatch(line -> line.getMessage().startsWith("POST"));
         }
-        assertThat(lines).anyMatch(line -> line.startsWith("Cannot determine the leader"));
-        assertThat(lines).noneMatch(line -> line.startsWith("POST /leader/tasks"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 1", "0, 0"})
+    void aLeaderTaskSaysOnceThatItWaitsForASibling(int sinceEpoch, int lines) throws IOException {
+        Answer other =
+                Answer.ok("{\"leader\": \"a\", \"epoch\": 4, \"is_self\": false, \"since_epoch\": " + sinceEpoch + "}");
+        try (Logged logged = new Logged();
+                StubAgent agent = new StubAgent(asked -> other);
+                Leadership leadership = client(agent).build().leadership().start(cluster -> {})) {
+            await().atMost(PATIENCE).until(() -> agent.asked().size() > 5);
+
+            assertThat(logged.with("name("))
+                    .hasSize(lines)
+                    .allMatch(line -> line.getLevel().equals(Level.INFO));
+        }
     }
 
     @Test

@@ -41,12 +41,16 @@ class WorkerTest {
 
     /** Gives one piece of work, and lets further claims wait. */
     private static StubAgent agent(Function<Asked, Answer> steps) throws IOException {
+        return agent(ITEM, steps);
+    }
+
+    private static StubAgent agent(String item, Function<Asked, Answer> steps) throws IOException {
         AtomicBoolean given = new AtomicBoolean();
         return new StubAgent(question -> {
             if (!question.target().equals("/work/claim")) {
                 return steps.apply(question);
             }
-            return given.getAndSet(true) ? StubAgent.silence() : Answer.ok("{\"items\": [" + ITEM + "]}");
+            return given.getAndSet(true) ? StubAgent.silence() : Answer.ok("{\"items\": [" + item + "]}");
         });
     }
 
@@ -68,6 +72,27 @@ class WorkerTest {
             assertThat(said.path("attempt").asInt()).isEqualTo(2);
             assertThat(said.path("submission").asInt()).isEqualTo(77);
             return said;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, WARNING", "2, SEVERE"})
+    void onlyTheLastFailureIsAnErrorAndItCarriesItsException(int attempts, String level) throws IOException {
+        String item = ITEM.replace("\"config\"", "\"max_attempts\": 2, \"attempts\": " + attempts + ", \"config\"");
+        RuntimeException thrown = new IllegalStateException("no disk");
+        try (Logged logged = new Logged();
+                StubAgent agent = agent(item, question -> DONE);
+                Worker worker = worker(agent)
+                        .on("t", work -> {
+                            throw thrown;
+                        })
+                        .start()) {
+            said(agent, "fail");
+
+            assertThat(logged.with("no disk")).singleElement().satisfies(line -> {
+                assertThat(line.getLevel().getName()).isEqualTo(level);
+                assertThat(line.getThrown()).isEqualTo(attempts == 2 ? thrown : null);
+            });
         }
     }
 
