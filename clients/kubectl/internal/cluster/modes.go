@@ -70,11 +70,11 @@ func (r *Resource) QueueAdvice() string {
 	case r.Spec.Consensus.Mode == "bully" && NeedsRaft(r.Spec.Stage):
 		return "remove spec.consensus.mode: bully"
 	case r.Spec.Consensus.Mode == "bully":
-		return "remove spec.consensus.mode: bully, and run kubectl ringrift stage " + r.Name + " 3"
+		return "remove spec.consensus.mode: bully, and run " + r.Command("stage", "3")
 	case r.ModesAt(r.Spec.Stage).HasQueue():
-		return "wait for the roll-out, see kubectl ringrift status " + r.Name
+		return "wait for the roll-out, see " + r.Command("status")
 	default:
-		return "kubectl ringrift stage " + r.Name + " 3"
+		return r.Command("stage", "3")
 	}
 }
 

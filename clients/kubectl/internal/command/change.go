@@ -45,7 +45,7 @@ A lower stage is applied to all agents at once.`,
 			return err
 		}
 		if *format != "" && !*dryRun {
-			return problem.New(problem.Usage, "-o requires --dry-run. To see the result of a change, run: kubectl ringrift status -o json")
+			return problem.New(problem.Usage, "-o requires --dry-run. To see the result of a change, use the command status with -o json.")
 		}
 		name := ""
 		if len(words) == 2 {
@@ -247,8 +247,8 @@ func withoutRaft(err error, r *cluster.Resource) error {
 	}
 	if refused.Code == "RAFT_DISABLED" {
 		return problem.New(problem.Failed, "%s Replicated state and leadership transfer require Raft: %s. To change the leader without Raft, delete its "+
-			"pod: kubectl delete pod %s",
-			refused.Words, r.QueueAdvice(), r.Status.Consensus.Leader)
+			"pod: kubectl delete pod -n %s %s",
+			refused.Words, r.QueueAdvice(), r.Namespace, r.Status.Consensus.Leader)
 	}
 	return problem.New(problem.Failed, "The agent rejected the request (%s): %s", refused.Code, refused.Words)
 }

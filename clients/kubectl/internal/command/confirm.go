@@ -22,7 +22,7 @@ func (a *app) confirmStage(ctx context.Context, server *kube.Server, r *cluster.
 	case r.IgnoresStage(stage):
 		return problem.New(problem.Failed, "Stage %d is not applied, because the spec is refused: %s", stage, text.Sentence(r.Refusal()))
 	case !r.Seen():
-		a.note("The operator has not confirmed this yet. To check, run: kubectl ringrift status %s", r.Name)
+		a.note("The operator has not confirmed this yet. To check, run: %s", r.Command("status"))
 	case r.Refusal() != "":
 		a.note("The stage is applied, but the rest of the spec is refused: %s", r.Refusal())
 	}

@@ -219,7 +219,7 @@ func explainCordon(err error) error {
 	case !errors.As(err, &refused):
 		return err
 	case refused.Code == "RAFT_DISABLED":
-		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4, and spec.consensus.mode must not be bully. kubectl ringrift status shows both.")
+		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4, and spec.consensus.mode must not be bully. The command status shows both.")
 	case refused.Code == "WRONG_STATE":
 		return problem.New(problem.Attention, "%s Nothing was changed.", refused.Words)
 	default:

@@ -203,7 +203,7 @@ func (f *backupFile) close() {
 }
 
 func (a *app) confirm(r *cluster.Resource, path string) error {
-	effect := fmt.Sprintf("This replaces all keys, work, jobs and locks of %s (kubectl ringrift backup saves them).", r.Name)
+	effect := fmt.Sprintf("This replaces all keys, work, jobs and locks of %s. To save them first, run: %s", r.Name, r.BackupCommand(time.Now()))
 	return a.confirmByName(r, effect, path != "-")
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -71,7 +72,7 @@ func (d *directive) runPause(ctx context.Context, r *cluster.Resource) error {
 		if _, err := d.send(ctx, r, "pause", paused); err != nil {
 			return err
 		}
-		d.say("%s paused. To continue, run: kubectl ringrift resume %s", r.Name, r.Name)
+		d.say("%s paused. To continue, run: %s", r.Name, r.Command("resume"))
 	}
 	d.say("A pause does not stop scaling, node drains or a lower stage.")
 	if workload := r.Spec.WorkloadRef; workload != nil {
@@ -161,16 +162,16 @@ func (d *directive) runAbort(ctx context.Context, r *cluster.Resource) error {
 		return err
 	}
 	if now.Status.Rollout.FailedGeneration == nil {
-		return problem.New(problem.Attention, "Nothing was aborted: %s To keep %s at a lower stage, run: kubectl ringrift stage %s STAGE", standstill(now), r.Name, r.Name)
+		return problem.New(problem.Attention, "Nothing was aborted: %s To keep %s at a lower stage, run: %s", standstill(now), r.Name, r.Command("stage", "STAGE"))
 	}
 	verb := "is rolling back to"
 	if rollout.Direction == "" {
 		verb = "stays at"
 	}
-	d.say("%s %s stage %d, and will not retry stage %d until you change the spec or run kubectl ringrift promote.", r.Name, verb, now.Status.Rollout.To, r.Spec.Stage)
+	d.say("%s %s stage %d, and will not retry stage %d until you change the spec or run: %s", r.Name, verb, now.Status.Rollout.To, r.Spec.Stage, r.Command("promote"))
 	if stage := now.Status.Rollout.To; stage < r.Spec.Stage {
 		d.say("A new image or variable in the spec is such a change. To hold stage %d for good, set spec.stage to %[1]d in the manifest. "+
-			"Without a manifest, run: kubectl ringrift stage -n %s %s %[1]d", stage, r.Namespace, r.Name)
+			"Without a manifest, run: %s", stage, r.Command("stage", strconv.Itoa(stage)))
 	} else {
 		d.say("To keep the present voters for good, undo their change in the manifest.")
 	}

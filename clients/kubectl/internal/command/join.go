@@ -103,7 +103,7 @@ func (a *app) awaitOutsideService(ctx context.Context, server *kube.Server, r *c
 		case service != nil && !tokens.AwaitsLoadBalancer(service, r.Spec.Outside.HostNames, time.Since(began)):
 			return service, nil
 		case late && service == nil:
-			return nil, problem.New(problem.Attention, "The Service %s-outside does not exist after %s, so no token was created. See kubectl ringrift status %s.", r.Name, timeout, r.Name)
+			return nil, problem.New(problem.Attention, "The Service %s-outside does not exist after %s, so no token was created. See: %s", r.Name, timeout, r.Command("status"))
 		case late:
 			return nil, problem.New(problem.Attention, "The load balancer has no address after %s, so no token was created. See kubectl describe service %s -n %s, and run this again, or give --url.",
 				timeout, service.Name, server.Namespace)

@@ -102,7 +102,7 @@ func (a *app) createToken() *cobra.Command {
 func (a *app) storeToken(ctx context.Context, server *kube.Server, r *cluster.Resource, token tokens.Token, line string) error {
 	err := server.ChangeTokens(ctx, r, func(stored map[string][]byte) error {
 		if _, exists := stored[token.Name]; exists {
-			return problem.New(problem.Attention, "%s has a token %s already. Choose another name, or revoke it: kubectl ringrift token revoke %s %s", r.Name, token.Name, r.Name, token.Name)
+			return problem.New(problem.Attention, "%s has a token %s already. Choose another name, or revoke it, which locks its users out: %s", r.Name, token.Name, r.Command("token revoke", token.Name))
 		}
 		if len(stored) >= tokens.MaxTokens {
 			return problem.New(problem.Attention, "%s has %d tokens, which is the limit. Revoke some; many machines can share one token.", r.Name, len(stored))
@@ -145,7 +145,7 @@ func (a *app) revokeToken() *cobra.Command {
 					return err
 				}
 				if !existed {
-					return problem.New(problem.NotFound, "%s has no token %q. kubectl ringrift token list %s shows its tokens.", r.Name, name, r.Name)
+					return problem.New(problem.NotFound, "%s has no token %q. %s shows its tokens.", r.Name, name, r.Command("token list"))
 				}
 				if err := a.awaitTokens(ctx, server, r); err != nil {
 					return problem.New(problem.TimedOut, "The token %s was removed, but may still work: %v", name, err)
@@ -167,7 +167,7 @@ func (a *app) listTokens() *cobra.Command {
 		case *format != "":
 			return a.json(tokens.Decode(stored))
 		case len(stored) == 0:
-			a.note("%s has no limited tokens. Create one with kubectl ringrift token create.", r.Name)
+			a.note("%s has no limited tokens. To create one, run: %s", r.Name, r.Command("token create", "NAME", "--role", "ROLE"))
 			return nil
 		}
 		table := tabwriter.NewWriter(a.out, 0, 0, 3, ' ', 0)

@@ -27,8 +27,8 @@ func (a *app) awaitTokens(ctx context.Context, server *kube.Server, r *cluster.R
 	err = errors.Join(err, poolsError)
 	for end := time.Now().Add(tokenTimeout); err == nil && len(behind) > 0; {
 		if time.Now().After(end) {
-			return fmt.Errorf("after %s, these agents have not confirmed the change: %s. The operator must run, and accept the resource's spec; see kubectl ringrift status %s",
-				tokenTimeout, strings.Join(behind, ", "), r.Name)
+			return fmt.Errorf("after %s, these agents have not confirmed the change: %s. The operator must run, and accept the resource's spec; see %s",
+				tokenTimeout, strings.Join(behind, ", "), r.Command("status"))
 		}
 		time.Sleep(tokenPoll)
 		behind, err = a.agentsBehind(ctx, server, r, behind)

@@ -168,7 +168,7 @@ func (e *examination) conditions() {
 func (e *examination) rollout() {
 	r := e.resource
 	if show.IsPaused(r) {
-		e.find(1, Trouble, "pause", "Roll-outs are paused by the annotation "+cluster.RolloutAnnotation, "kubectl ringrift resume "+r.Name)
+		e.find(1, Trouble, "pause", "Roll-outs are paused by the annotation "+cluster.RolloutAnnotation, r.Command("resume"))
 	}
 	if r.Spec.Membership.Mode != "" || r.Spec.Consensus.Mode != "" {
 		e.find(1, Warning, "modes", fmt.Sprintf("The resource sets membership.mode %q and consensus.mode %q, which override the stage, so a stage change "+
@@ -182,8 +182,7 @@ func (e *examination) rollout() {
 
 func (e *examination) silent() {
 	if len(e.Agents) == 0 {
-		e.find(0, Trouble, "agents", "No pods are running, so no agent can be checked", "Run kubectl ringrift status "+e.resource.Name+
-			" for details.")
+		e.find(0, Trouble, "agents", "No pods are running, so no agent can be checked", "Run "+e.resource.Command("status")+" for details.")
 		return
 	}
 	var silent []string
@@ -201,7 +200,7 @@ func (e *examination) silent() {
 		return
 	}
 	if len(silent) > 0 {
-		e.find(0, Trouble, "agents", asked+". "+strings.Join(silent, " "), "Run kubectl ringrift why MEMBER for details.")
+		e.find(0, Trouble, "agents", asked+". "+strings.Join(silent, " "), "Run "+e.resource.WhyCommand("MEMBER")+" for details.")
 		return
 	}
 	e.find(0, Good, "agents", asked, "")
@@ -307,7 +306,9 @@ func (e *examination) usedNodes() []string {
 }
 
 // shadow is how one finds out what a stage will meet, while nothing depends on it.
-const shadow = "Run kubectl ringrift doctor --shadow to test it in shadow mode for a minute."
+func (e *examination) shadow() string {
+	return "Run " + e.resource.Command("doctor", "--shadow") + " to test it in shadow mode for a minute."
+}
 
 // udp asks the agents whom gossip reaches. Where SWIM does not run nobody has tried.
 func (e *examination) udp() {
@@ -348,7 +349,7 @@ func (e *examination) udp() {
 	case len(e.answered) == 0:
 		e.find(1, Unknown, subject, "No agent answers", "")
 	case len(off) > 0:
-		e.find(1, Unknown, subject, "Not tested: SWIM is not running on "+text.Names(off), shadow)
+		e.find(1, Unknown, subject, "Not tested: SWIM is not running on "+text.Names(off), e.shadow())
 	case len(gossiping) == 0:
 		e.find(1, Unknown, subject, "Not tested: too few agents have joined", "")
 	default:
@@ -389,7 +390,7 @@ func (e *examination) voters() {
 		if runs := e.resource.Status.Stage; runs != nil && cluster.NeedsRaft(*runs) {
 			words = "These voters have no ready pod: "
 		}
-		e.find(stage, Trouble, "voters", words+text.Names(away), "kubectl ringrift why "+away[0])
+		e.find(stage, Trouble, "voters", words+text.Names(away), e.resource.WhyCommand(away[0]))
 	}
 	majority := len(voters)/2 + 1
 	if len(voters) < 3 {
@@ -452,7 +453,7 @@ func (e *examination) tcp() {
 	case len(off) > 0 && e.everybodyTried():
 		e.find(stage, Good, subject, "No traffic is dropped between the voters. A firewall that rejects connections is only detected once Raft runs", "")
 	case len(off) > 0:
-		e.find(stage, Unknown, subject, "Not tested: Raft is not running on "+text.Names(off), shadow)
+		e.find(stage, Unknown, subject, "Not tested: Raft is not running on "+text.Names(off), e.shadow())
 	case len(leaders) == 1 && e.everybodyTried():
 		e.find(stage, Good, subject, "Every voter reaches every other one", "")
 	case len(leaders) == 1 && e.votersThatTried() == answering:

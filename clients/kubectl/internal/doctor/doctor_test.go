@@ -62,7 +62,7 @@ func TestAHealthyClusterAtStageZero(t *testing.T) {
 ├─ ✓ nodes: No node in use has memory, disk or PID pressure.
 ├─ ✓ memory: The agent of demo-0 uses 80 MiB of its 256 MiB limit.
 ├─ ? UDP 7947 (from stage 1 on): Not tested: SWIM is not running on demo-0, demo-1, demo-2.
-│  └─ Run kubectl ringrift doctor --shadow to test it in shadow mode for a minute.
+│  └─ Run kubectl ringrift doctor -n default demo --shadow to test it in shadow mode for a minute.
 ├─ ✓ voters (from stage 3 on): 3 voters on 3 nodes in 3 zones.
 ├─ ✓ TCP 4321 (from stage 3 on): No traffic is dropped between the voters. A firewall that rejects connections is only detected once Raft runs.
 ├─ ✓ disks (from stage 3 on): Each agent has a volume of 1Gi.

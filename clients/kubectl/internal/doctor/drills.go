@@ -13,7 +13,7 @@ func (e *examination) drills() {
 	if r.Status.Stage == nil || *r.Status.Stage == 0 {
 		return
 	}
-	test := "Preview a drill with kubectl ringrift drill rollback " + r.Name + " --dry-run."
+	test := "Preview a drill with: " + r.Command("drill rollback", "--dry-run")
 	drill := r.Status.Drills.Rollback
 	switch {
 	case drill == nil:

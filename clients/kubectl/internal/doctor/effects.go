@@ -61,7 +61,7 @@ func QueueEffects(seen show.Snapshot) []Finding {
 		stops("pools", "They stop scaling, and keep their busy pods"+listed(names), "")
 	}
 	if r.Spec.Backup != nil {
-		stops("backups", "No backup is taken or restored", "Take one first: kubectl ringrift backup "+r.Name+" -f backup.gz")
+		stops("backups", "No backup is taken or restored", "Take one first: "+r.BackupCommand(e.Snapshot.Now))
 	}
 	return e.findings
 }
@@ -123,13 +123,12 @@ func listed(names []string) string {
 }
 
 func (e *examination) narrowerRemedy(from, to cluster.Modes) {
-	name := e.resource.Name
 	switch {
 	case from.Membership != to.Membership:
 		e.find(0, Warning, "narrower remedy", fmt.Sprintf("If only SWIM is at fault, membership.mode: %s has the same effect on it, while Raft and the queue stay. If the manifest sets the mode, change it there too", to.Membership),
 			e.resource.PatchCommand(fmt.Sprintf(`{"membership":{"mode":%q}}`, to.Membership)))
 	case from.Consensus == "raft":
-		e.find(0, Warning, "narrower remedy", "If you only need a leader while Raft has none, stage 3 falls back to Bully and keeps the queue", "kubectl ringrift stage "+name+" 3")
+		e.find(0, Warning, "narrower remedy", "If you only need a leader while Raft has none, stage 3 falls back to Bully and keeps the queue", e.resource.Command("stage", "3"))
 	}
 }
 

@@ -17,7 +17,7 @@ func TestALowerStageSaysWhatStops(t *testing.T) {
 		said, left []string
 	}{
 		{`"backup": {}, "outside": {}`, 0, []string{"keys and locks", "Running items: 2 (demo-1)", "Waiting items: 40", "outside workers", "(gpu)", "backups", "only copies", `{"mode":"http"}`}, []string{"erases"}},
-		{`"storage": {}`, 2, []string{"keys and locks", "stage demo 3"}, []string{"only copies", "backups", "outside", "membership"}},
+		{`"storage": {}`, 2, []string{"keys and locks", "stage -n prod demo 3"}, []string{"only copies", "backups", "outside", "membership"}},
 		{`"consensus": {"shadow": true}`, 1, []string{`{"mode":"hybrid"}`}, []string{"only copies"}},
 		{`"workloadRef": {}`, 2, []string{"erases", "its owner"}, []string{"drains wait"}},
 		{`"replicas": 3`, 3, []string{"Raft, else Bully"}, []string{"keys", "remedy"}},
@@ -27,7 +27,7 @@ func TestALowerStageSaysWhatStops(t *testing.T) {
 	} {
 		seen := show.Snapshot{Work: []cluster.NodeWork{{NodeID: "demo-1", Held: 2}, {NodeID: "idle"}}, Pending: 40, Pools: make([]cluster.Pool, 1)}
 		seen.Pools[0].Name = "gpu"
-		document := `{"metadata": {"name": "demo"}, "spec": {"stage": 4, ` + c.spec + `}, "status": {"stage": 4}}`
+		document := `{"metadata": {"name": "demo", "namespace": "prod"}, "spec": {"stage": 4, ` + c.spec + `}, "status": {"stage": 4}}`
 		if err := json.Unmarshal([]byte(document), &seen.Resource); err != nil {
 			t.Fatal(err)
 		}

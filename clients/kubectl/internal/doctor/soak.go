@@ -15,7 +15,7 @@ func (e *examination) soak() {
 	if r.Status.Stage == nil || *r.Status.Stage >= e.Stage || soak <= 0 {
 		return
 	}
-	const setting = " (spec.rollout.soak); kubectl ringrift promote skips the rest of one"
+	setting := " (spec.rollout.soak); " + r.Command("promote") + " skips the rest of one"
 	if former := r.ReturnsTo(now); former > *r.Status.Stage {
 		words := fmt.Sprintf("The cluster recently left stage %d, so it can return without soaks if the gates pass", former)
 		if former < e.Stage {

@@ -75,7 +75,7 @@ func obstacles(r *cluster.Resource) []string {
 		}
 	}
 	if show.IsPaused(r) {
-		found = append(found, "The cluster is paused: kubectl ringrift resume "+r.Name)
+		found = append(found, "The cluster is paused: "+r.Command("resume"))
 	}
 	for _, c := range r.Status.Conditions {
 		bad := c.Type == "Degraded" && c.Status == "True" || c.Type == "RolledOut" && c.Status == "False"

@@ -293,7 +293,7 @@ func (s *Server) Any(ctx context.Context, r *cluster.Resource, pods []cluster.Po
 		return nil, problem.New(problem.Unreachable, "%s is scaled to zero. To start it: %s", r.Name, r.StartCommand())
 	}
 	if len(ready) == 0 {
-		return nil, problem.New(problem.Unreachable, "No agent of %s is ready. Run kubectl ringrift status %s for details.", r.Name, r.Name)
+		return nil, problem.New(problem.Unreachable, "No agent of %s is ready. Run %s for details.", r.Name, r.Command("status"))
 	}
 	type result struct {
 		agent *Agent

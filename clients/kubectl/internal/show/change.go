@@ -32,7 +32,7 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 	}
 	rollout := status.Rollout
 	if rollout.Direction == "" && rollout.FailedGeneration != nil {
-		return Outcome{true, problem.RolledBack, fmt.Sprintf("Stage %d was not reached: %s Run kubectl ringrift promote %s to retry.", stage, text.Sentence(rollout.Failure), r.Name)}
+		return Outcome{true, problem.RolledBack, fmt.Sprintf("Stage %d was not reached: %s Run %s to retry.", stage, text.Sentence(rollout.Failure), r.Command("promote"))}
 	}
 	// The conditions are written after the phase, so they may still describe the attempt before a retry.
 	retries := status.Phase != "" && status.Phase != "Degraded"

@@ -176,7 +176,7 @@ func TestAClusterThatNoOperatorHasSeen(t *testing.T) {
 }
 
 func TestChangeOfStageIsFollowedToItsEnd(t *testing.T) {
-	const head = `{"metadata": {"name": "demo", "generation": 5}, "spec": {"stage": 3}, "status": `
+	const head = `{"metadata": {"name": "demo", "namespace": "prod", "generation": 5}, "spec": {"stage": 3}, "status": `
 	for _, c := range []struct {
 		status string
 		want   Outcome
@@ -186,7 +186,7 @@ func TestChangeOfStageIsFollowedToItsEnd(t *testing.T) {
 		{`{"observedGeneration": 5, "stage": 3, "rollout": {"direction": "Up", "message": "verifying"}}}`, Outcome{false, 0, "verifying"}},
 		{`{"observedGeneration": 5, "stage": 3}}`, Outcome{true, 0, "demo runs stage 3."}},
 		{`{"observedGeneration": 5, "stage": 2, "rollout": {"failedGeneration": 5, "failure": "no leader"}}}`,
-			Outcome{true, 8, "Stage 3 was not reached: no leader. Run kubectl ringrift promote demo to retry."}},
+			Outcome{true, 8, "Stage 3 was not reached: no leader. Run kubectl ringrift promote -n prod demo to retry."}},
 		{`{"observedGeneration": 5, "stage": 2, "rollout": {"direction": "Up"}, "conditions": [{"type": "Degraded", "status": "True", "reason": "RolloutFailed", "message": "held"}]}}`,
 			Outcome{true, 8, "held."}},
 		{`{"observedGeneration": 5, "conditions": [{"type": "SpecAccepted", "status": "False", "message": "no voters"}]}}`, Outcome{true, 1, "no voters."}},
@@ -267,7 +267,7 @@ func TestWhyAMemberDoesNotLead(t *testing.T) {
 	r := resource(t, resting)
 	for member, want := range map[string]string{
 		"big-1": "It is the leader (epoch 7), elected by raft.",
-		"big-2": "big-1 is the leader (epoch 7), and a healthy leader is not replaced. To transfer leadership: kubectl ringrift transfer big --to=big-2",
+		"big-2": "big-1 is the leader (epoch 7), and a healthy leader is not replaced. To transfer leadership: kubectl ringrift transfer -n default big --to=big-2",
 		"big-9": "It cannot lead: it is not a Raft voter. The voters are big-0, big-1, big-2; set spec.consensus.voterNames to change them. big-1 is the leader (epoch 7), and a healthy leader is not replaced.",
 	} {
 		if got := Explain(Inquiry{Resource: r, Member: member, Now: now}).Leadership; got != want {

@@ -383,7 +383,7 @@ func gates(waitingFor, holding []string) []text.Node {
 func clocks(r *cluster.Resource, now time.Time) []string {
 	rollout := r.Status.Rollout
 	if rollout.PausedSince != nil {
-		return []string{"paused for " + text.Duration(now.Sub(rollout.PausedSince.Time)) + "; continue with kubectl ringrift resume"}
+		return []string{"paused for " + text.Duration(now.Sub(rollout.PausedSince.Time)) + "; continue with " + r.Command("resume")}
 	}
 	var clocks []string
 	switch {

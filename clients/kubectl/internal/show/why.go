@@ -168,7 +168,7 @@ func (e *Explanation) fromPod(q Inquiry) {
 	switch pod := q.Pod; {
 	case pod == nil:
 		e.because("There is no pod %s", q.Member)
-		e.advise("Find out why the pod is not created: run kubectl describe statefulset and kubectl ringrift status.")
+		e.advise("Find out why the pod is not created: run kubectl describe statefulset -n " + q.Resource.Namespace + " and " + q.Resource.Command("status"))
 	case pod.Trouble != "":
 		e.because("Its pod is unhealthy: %s", pod.Trouble)
 		if strings.Contains(pod.Trouble, "OOMKilled") || (!pod.AgentReady && !pod.OutOfMemory.IsZero()) {
@@ -266,7 +266,7 @@ func leads(q Inquiry, own *cluster.Agent, state string) string {
 		}
 		return others
 	case raft:
-		return fmt.Sprintf("%s To transfer leadership: kubectl ringrift transfer %s --to=%s", others, r.Name, q.Member)
+		return fmt.Sprintf("%s To transfer leadership: %s", others, r.Command("transfer", "--to="+q.Member))
 	default:
 		return others + " With equal priorities, Bully elects the voter with the highest name."
 	}

@@ -6,6 +6,7 @@ import asyncio
 import base64
 import logging
 import random
+import shlex
 import time
 from collections.abc import Callable
 from typing import Any
@@ -98,7 +99,8 @@ class Tunnel:
             raise ConfigurationError(f"RINGRIFT_URL={self.address}: no pod belongs to such a cluster. {hint}")
         ready = [pod for pod in pods if _is_ready(pod)]
         if not ready:
-            raise AgentUnreachable(f"No agent of {self.address} is ready; `kubectl ringrift status` says why.")
+            status = shlex.join(["kubectl", *self._kubectl.command("ringrift", "status", self.address.name)[1:]])
+            raise AgentUnreachable(f"No agent of {self.address} is ready; `{status}` says why.")
         random.shuffle(ready)
         return min(ready, key=lambda pod: (self._tried.get(pod["metadata"]["name"], 0), not _leads(pod)))
 

@@ -83,7 +83,9 @@ public record JobRun(Job job, List<Pod> pods) {
         return condition("Failed")
                 .map(failed -> lastError().or(this::waitsFor).orElse(failed.getMessage()))
                 .or(() -> isStuck(now)
-                        ? Optional.of(waitsFor().orElse("its pod does not start; see kubectl describe job " + name()))
+                        ? Optional.of(waitsFor()
+                                .orElse("its pod does not start; see kubectl describe job -n "
+                                        + job.getMetadata().getNamespace() + " " + name()))
                         : Optional.empty());
     }
 

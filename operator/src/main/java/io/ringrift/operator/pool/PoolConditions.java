@@ -242,7 +242,8 @@ final class PoolConditions {
                                         + pod.details()
                                                 .waitsFor()
                                                 .map(why -> ": " + why)
-                                                .orElse("") + ". See its Events with kubectl describe pod.")));
+                                                .orElse("") + ". For its Events, run: kubectl describe pod "
+                                        + reference(pod))));
     }
 
     /** A lost pod stays until its node returns or is deleted, but after some minutes it explains nothing any more. */
@@ -253,8 +254,11 @@ final class PoolConditions {
     }
 
     private String forceDeletion(PoolPod pod) {
-        return "If its node is permanently lost, run: kubectl delete pod -n "
-                + report.pool().getMetadata().getNamespace() + " " + pod.name() + " --force";
+        return "If its node is permanently lost, run: kubectl delete pod " + reference(pod) + " --force";
+    }
+
+    private String reference(PoolPod pod) {
+        return "-n " + report.pool().getMetadata().getNamespace() + " " + pod.name();
     }
 
     /** A terminating pod because of which {@code max} forbids a new one. */

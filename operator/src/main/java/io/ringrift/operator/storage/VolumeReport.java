@@ -90,7 +90,8 @@ public record VolumeReport(State state, String message, boolean storageTooSmall,
         String driver = growths.stream()
                 .flatMap(growth -> growth.driverMessage().stream())
                 .findFirst()
-                .orElse("kubectl describe pvc shows the progress");
+                .orElse("kubectl describe pvc -n "
+                        + growths.getFirst().claim().getMetadata().getNamespace() + " shows the progress");
         return new VolumeReport(
                 State.GROWING,
                 "The storage driver has not yet expanded "

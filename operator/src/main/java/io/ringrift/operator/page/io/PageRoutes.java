@@ -85,7 +85,8 @@ final class PageRoutes {
                 refuse(
                         context,
                         403,
-                        "This page is only available through a port-forward: kubectl port-forward"
+                        "This page is only available through a port-forward: kubectl port-forward -n "
+                                + leadership.namespace()
                                 + " deployment/NAME 8080, then open http://localhost:8080/ui. The chart's value"
                                 + " page.access opens it to the network.");
             }
