@@ -1,12 +1,9 @@
 package io.ringrift.agent.state.room;
 
 import io.ringrift.agent.state.model.WorkItem;
-import java.util.regex.Pattern;
 
 /** Says why a pending item waits for room, with commands that are safe to paste. */
 public final class WaitReason {
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.:/-]*");
-
     private WaitReason() {}
 
     /** Continues a sentence about the item or its result. */
@@ -16,15 +13,11 @@ public final class WaitReason {
                     + " has ended. Give that work a worker, or cancel it";
         }
         String name = item.isOfSweep() ? item.sweep() : item.type();
-        String selection = (item.isOfSweep() ? "--sweep" : "--type") + argument(name);
+        String selection = (item.isOfSweep() ? "--sweep" : "--type") + ShellNames.argument(name);
         String file = name.replaceAll("[^A-Za-z0-9_.-]|^[.-]", "_") + ".jsonl";
         return "waits for room until earlier results have been collected. Collect them (ringrift work results --collect "
                 + selection + " >> " + file
                 + "), or give them up, so that they may be forgotten (ringrift work release "
                 + selection + ")";
-    }
-
-    private static String argument(String name) {
-        return PLAIN.matcher(name).matches() ? " " + name : "='" + name.replace("'", "'\\''") + "'";
     }
 }
