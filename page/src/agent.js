@@ -1,14 +1,14 @@
 // The page of one agent: its view of its cluster, from GET /status and, as things happen, GET /events.
 
-import { hasQueue, serviceOf, votersOf } from "./agent-service.js";
-import { accusation, accusersOf, inOrder, ladderOf, stageOf, STATES, told } from "./model.js";
+import { gatesOf, hasQueue, isFallback, livingLeader, NO_RAFT, serviceOf, votersOf } from "./agent-service.js";
+import { accusation, accusersOf, clauses, inOrder, ladderOf, stageOf, STATES, told } from "./model.js";
 import { ask, encoded, NO_ANSWER, repeat } from "./net.js";
 import { pointerReleased } from "./pointer.js";
-import { explain, offNote } from "./work/refusals.js";
+import { explain, offNote, queueRuns } from "./work/refusals.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
-/** @typedef {import("./model.js").Gate} Gate */
 /** @typedef {import("./model.js").Happening} Happening */
+/** @typedef {import("./model.js").Leader} Leader */
 /** @typedef {import("./model.js").Member} Member */
 /**
  * @typedef {Member & {heard: number, told: string}} Known heard: when an event last spoke of it, on the clock of the page; told: the time of the
@@ -52,6 +52,10 @@ export class AgentSource {
   #self = "";
   /** @type {Record<string, string>} by protocol */
   #modes = {};
+  /** @type {Leader} the one that the agent names */
+  #leader = this.#cluster.leader;
+  /** @type {Leader | null} the one that the list of events ends with; a status may bring a change before its event does */
+  #toldLeader = null;
   #leaderHeard = 0;
   /** @type {EventSource | null} */
   #stream = null;
@@ -103,6 +107,8 @@ export class AgentSource {
     }
     this.#cluster.members = this.#order.flatMap((id) => this.#members.get(id) ?? []);
     this.#cluster.ladder = ladderOf(this.#cluster.members);
+    this.#cluster.leader = livingLeader(this.#leader, this.#cluster.members);
+    this.#cluster.gates = gatesOf(this.#status, this.#cluster);
     Object.assign(this.#cluster, serviceOf(this.#status, this.#cluster));
     this.#changed(this.#cluster);
   }
@@ -126,10 +132,10 @@ export class AgentSource {
     this.#modes = { membership: status.swim_raft.membership_mode, consensus: status.swim_raft.consensus_mode };
     this.#cluster.name = status.cluster;
     this.#cluster.asked = `as seen by ${this.#self}; the operator checks every agent`;
-    this.#cluster.gates = gates(status);
     if (this.#leaderHeard < asked) {
-      this.#cluster.leader = status.leader;
+      this.#leader = status.leader;
     }
+    this.#toldLeader ??= status.leader;
     const own = { node_id: this.#self, state: "ALIVE", membership_mode: this.#modes.membership, consensus_mode: this.#modes.consensus };
     const there = new Set();
     const voters = votersOf(status);
@@ -155,6 +161,19 @@ export class AgentSource {
         this.#members.delete(id);
       }
     });
+    this.#tellReturns();
+  }
+
+  /** No event tells of a member that returned while the stream was closed. */
+  #tellReturns() {
+    const latest = new Map(this.#cluster.events.toReversed().map((event) => [event.member, event]));
+    for (const { id, state } of this.#members.values()) {
+      const last = latest.get(id);
+      if (last && last.mark !== state && (state === "ALIVE" || state === "LEFT")) {
+        // The browser's clock may be behind the agent's.
+        this.#tell(new Date(Math.max(Date.now(), Date.parse(last.at))).toISOString(), state, `${id} ${STATES[state]}`, id);
+      }
+    }
   }
 
   /** Events name the accusers when a state changes; who confirms a suspicion later, and who was accused before, is told on request. */
@@ -186,12 +205,13 @@ export class AgentSource {
   }
 
   async #readWork() {
-    const { available, message = "Raft is not available." } = this.#status.swim_raft.raft;
+    const { available, message = NO_RAFT } = this.#status.swim_raft.raft;
     if (!hasQueue(this.#status) || !available) {
       this.#cluster.workNote = hasQueue(this.#status) ? message : await offNote();
       this.#cluster.work = null;
       return;
     }
+    queueRuns();
     try {
       const [counts, running, claimed] = await Promise.all([
         ask("work/stats?consistency=stale"),
@@ -229,7 +249,7 @@ export class AgentSource {
     });
     this.#on("config", ({ at, generation, refused }) => {
       const words = refused
-        ? `configuration ${refused.generation ?? ""} was refused: ${refused.problems.join("; ")}`
+        ? `configuration ${refused.generation ?? ""} was refused: ${clauses(refused.problems)}`
         : `configuration ${generation ?? ""} was applied`;
       this.#tell(at, "NOTE", words);
     });
@@ -252,7 +272,7 @@ export class AgentSource {
     const isTrouble = state === "SUSPECTED" || state === "FAILED";
     const isNews = !same || (isTrouble && same.told !== at);
     if (isNews) {
-      this.#tell(at, state, [`${id} ${STATES[state]}`, accusation({ state, accusers })].filter(Boolean).join(", "));
+      this.#tell(at, state, [`${id} ${STATES[state]}`, accusation({ state, accusers })].filter(Boolean).join(", "), id);
     }
     this.#members.set(id, {
       id,
@@ -269,18 +289,19 @@ export class AgentSource {
 
   /** @param {{leader: string | null, epoch: number, source: string | null, at: string}} event */
   #takeLeader({ leader: id, epoch, source, at }) {
-    const before = this.#cluster.leader;
+    const before = this.#toldLeader ?? this.#leader;
     if (id !== before.id || (id !== null && epoch !== before.epoch)) {
       const still = id === before.id && source !== before.source ? " still" : "";
       this.#tell(at, "LEADER", id === null ? "no leader" : `${id}${still} leads under epoch ${epoch}`);
     }
-    this.#cluster.leader = { id, epoch, source };
+    this.#leader = { id, epoch, source };
+    this.#toldLeader = this.#leader;
     this.#leaderHeard = performance.now();
   }
 
-  /** @param {string} at @param {Happening["mark"]} mark @param {string} text */
-  #tell(at, mark, text) {
-    this.#cluster.events = told(this.#cluster.events, { at, mark, text });
+  /** @param {string} at @param {Happening["mark"]} mark @param {string} text @param {string} [member] whose state it tells */
+  #tell(at, mark, text, member) {
+    this.#cluster.events = told(this.#cluster.events, { at, mark, text, member });
   }
 }
 
@@ -291,26 +312,4 @@ function causeOf({ source, steps }, self) {
   }
   const accusers = accusersOf(steps);
   return accusers.length > 0 ? `it does not answer the probes of ${accusers.join(", ")}` : "other members report that it does not answer";
-}
-
-/** An agent calls polling and Bully active fallbacks where its mode asks for nothing else, too. @param {string} protocol @param {string} [mode] */
-const isFallback = (protocol, mode) => mode !== (protocol === "membership" ? "http" : "bully");
-
-/** What one agent can say to the questions that a roll-out asks of all. @param {any} status @returns {Gate[]} */
-function gates({ config, fallback, leader, swim_raft: modes }) {
-  const fallbacks = ["membership", "consensus"].filter(
-    (protocol) => fallback[protocol].active && isFallback(protocol, modes[`${protocol}_mode`]),
-  );
-  /** @type {(name: string, holds: boolean, evidence: string) => Gate} */
-  const gate = (name, holds, evidence) => ({ name, verdict: holds ? "pass" : "fail", evidence });
-  const { enabled, available, data_lost: majorityLost, lost_state: former, message = "" } = modes.raft;
-  const lost = Boolean(majorityLost || former);
-  return [
-    gate("acknowledged", !config.refused, config.refused ? config.refused.problems.join("; ") : ""),
-    gate("no fallback", fallbacks.length === 0, fallbacks.map((protocol) => `${protocol}: ${fallback[protocol].reason}`).join("; ")),
-    gate("one leader", leader.id !== null, leader.id ?? "no leader"),
-    ...(enabled ? [gate("Raft available", available, available ? "" : message)] : []),
-    // Without a working Raft, an agent cannot know that the data is there.
-    ...(enabled && (available || lost) ? [gate("data intact", !lost, lost ? message : "")] : []),
-  ];
 }

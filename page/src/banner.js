@@ -2,8 +2,8 @@
 
 import { element } from "./dom.js";
 import { accusation, STATES } from "./model.js";
-import { clock } from "./panels.js";
 import { mark } from "./ring.js";
+import { clock, prose } from "./text.js";
 
 /** @typedef {import("./model.js").Member} Member */
 
@@ -20,11 +20,11 @@ export function headlines({ service = null, alerts = [], members, named }) {
 
 /** @param {ReturnType<typeof headlines>} headlines */
 export const banner = ({ service, alerts, down, more }) => [
-  ...(service ? [element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, service.text)] : []),
+  ...(service ? [element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, ...prose(service.text))] : []),
   ...down.map(downLine),
   ...(more > 0 ? [element("p", {}, `and ${more} more`)] : []),
   // These come last, because one of them can fill a phone's screen.
-  ...alerts.map((text) => element("p", { class: "alert", "data-key": "alert" }, text)),
+  ...alerts.map((text) => element("p", { class: "alert", "data-key": "alert" }, ...prose(text))),
 ];
 
 /** @param {Member} member */
@@ -32,5 +32,5 @@ function downLine(member) {
   const { id, state, since, voter, cause } = member;
   const why = cause || accusation(member);
   const text = `${voter ? ", a voter," : ""} ${STATES[state]}${since ? ` since ${clock(since)}` : ""}${why ? `: ${why}` : ""}`;
-  return element("p", { class: "down", "data-key": `member ${id}` }, mark(state), " ", element("b", {}, id), text);
+  return element("p", { class: "down", "data-key": `member ${id}` }, mark(state), " ", element("b", {}, id), ...prose(text));
 }

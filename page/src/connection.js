@@ -2,7 +2,7 @@
 
 import { find, write } from "./dom.js";
 import { NO_ANSWER } from "./net.js";
-import { clock } from "./panels.js";
+import { clock } from "./text.js";
 
 let answeredAt = "";
 

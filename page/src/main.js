@@ -5,9 +5,10 @@ import { element, find, list, part, write } from "./dom.js";
 import { accusation, count, STATES, summary } from "./model.js";
 import { ask, encoded, onSilence } from "./net.js";
 import { address, watchOperator } from "./operator.js";
-import { clock, condition, gate, happening, poolList, queue, row, rung, workPlace } from "./panels.js";
+import { condition, gate, happening, poolList, queue, row, rung, workPlace } from "./panels.js";
 import { watchPointer } from "./pointer.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
+import { clock, prose, withLocalTimes } from "./text.js";
 import { WorkView } from "./work/view.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -40,6 +41,8 @@ const parts = {
   pools: part(find("pools"), poolList),
   events: list(find("events"), ({ at, text }) => `${at} ${text}`, happening),
   clusters: list(find("clusters"), address, row),
+  progress: part(find("progress"), prose),
+  otherEvents: part(find("other-events"), prose),
   member: part(find("member"), about),
 };
 
@@ -59,7 +62,7 @@ function show(cluster) {
   parts.banner(headlines(cluster));
   write(find("leader"), cluster.leader.id ?? "nobody");
   write(find("epoch"), `epoch ${cluster.leader.epoch}${cluster.leader.source ? `, elected by ${cluster.leader.source}` : ""}`);
-  write(find("progress"), cluster.progress);
+  parts.progress(cluster.progress);
   write(find("asked"), cluster.asked);
   find("finder").hidden = !cluster.named || cluster.members.length <= MOST_NAMES;
   ring.draw(cluster, chosen);
@@ -73,7 +76,7 @@ function show(cluster) {
   parts.pools(cluster.pools ?? []);
   parts.events(cluster.events);
   write(find("events-title"), cluster.otherEvents ? "Stage changes" : "Events");
-  write(find("other-events"), cluster.otherEvents ?? "");
+  parts.otherEvents(cluster.otherEvents ?? "");
   find("quiet").hidden = cluster.events.length > 0 || Boolean(cluster.otherEvents);
   parts.workPlace(cluster.workPlace ?? null);
   parts.conditions(cluster.conditions ?? []);
@@ -91,26 +94,32 @@ let steps = [];
 let remark = "";
 /** What the steps are about. */
 let explained = "";
+let explainAgainAt = 0;
 
-/** Asks for the steps once for each thing that is thought of a member. @param {Member} member */
+/** Steps change without the member's state too, as when the agent restarts, so they are asked for again and again. @param {Member} member */
 function explain({ id, state, accusers }) {
   const subject = JSON.stringify([id, state, accusers]);
-  if (subject === explained) {
+  if (subject !== explained) {
+    explained = subject;
+    steps = [];
+    remark = "";
+  } else if (performance.now() < explainAgainAt) {
     return;
   }
-  explained = subject;
-  steps = [];
-  remark = "";
-  ask(`members/${encoded(id)}/why`)
+  explainAgainAt = Infinity;
+  void ask(`members/${encoded(id)}/why`)
+    .catch(() => null) // The member or the agent has just gone, and the next status says so.
     .then((why) => {
       if (explained === subject) {
-        steps = why.steps;
-        remark = why.message ?? "";
-        show(shown);
-        reveal();
+        explainAgainAt = performance.now() + AGAIN_MS / 2;
+        if (why?.state === state) {
+          steps = why.steps;
+          remark = why.message ?? "";
+          show(shown);
+          reveal();
+        }
       }
-    })
-    .catch(() => {}); // it has just gone, or the agent has: the next look says so
+    });
 }
 
 /** @param {string} id */
@@ -137,9 +146,9 @@ function accused(member) {
 
 /** @param {Member} member */
 const sentences = (member) => [
-  `It ${member.state === "LEFT" ? "has" : "is"} ${STATES[member.state]}.`,
+  `It ${member.state === "LEFT" || member.state === "FAILED" ? "has" : "is"} ${STATES[member.state]}.`,
   member.since && `This was noticed at ${clock(member.since)}.`,
-  member.cause && `Cause: ${member.cause}.`,
+  member.cause && `Cause: ${member.cause.replace(/\.$/, "")}.`,
   accusation(member) && `It is ${accusation(member)}.`,
   member.voter && "It is a voter.",
   member.stage >= 0 && `It ${member.state === "ALIVE" ? "runs" : "last ran"} stage ${member.stage}.`,
@@ -150,7 +159,7 @@ const sentences = (member) => [
 function about(one) {
   return one.flatMap(({ member, steps: led, remark: said }) => [
     element("h3", {}, mark(member.state), ` ${member.id}`),
-    element("p", {}, [...sentences(member), said].filter(Boolean).join(" ")),
+    element("p", {}, withLocalTimes([...sentences(member), said].filter(Boolean).join(" "))),
     element("ol", {}, ...led.map(({ at, step, by, detail }) => element("li", {}, `${clock(at)} ${step} by ${by}: ${detail}`))),
   ]);
 }

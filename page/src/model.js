@@ -18,7 +18,7 @@
 /** @typedef {{id: string | null, epoch: number, source: string | null}} Leader */
 /** @typedef {{ok: boolean, text: string, off?: boolean}} Service whether the cluster serves, and who votes; off: its stage has no queue */
 /** @typedef {{name: string, verdict: Verdict, evidence: string}} Gate */
-/** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string}} Happening */
+/** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string, member?: string}} Happening */
 /** @typedef {{id: string, type: string, status: string, node: string | null}} Work */
 
 /**
@@ -76,6 +76,8 @@ export const STATES = /** @type {const} */ ({
   LEFT: "left",
 });
 
+export const LOADING = "Loading ...";
+
 /** As many events as the page keeps. */
 const LONGEST_STORY = 200;
 
@@ -123,6 +125,12 @@ export function summary(cluster) {
   const leads = cluster.leader.id === null ? "no leader" : `${cluster.leader.id} leads under epoch ${cluster.leader.epoch}`;
   return [`${counts.ALIVE} of ${there} members alive`, ...trouble.filter(Boolean), leads].join(", ");
 }
+
+/** Joins texts of which some are whole sentences. @param {string[]} texts */
+export const clauses = (texts, separator = "; ") => texts.map((text, i) => (i < texts.length - 1 ? text.replace(/\.$/, "") : text)).join(separator);
+
+/** @param {string} column as `kubectl get` shows it, such as "4" or "1->2" */
+export const stageInWords = (column) => column.replace(/^->/, "target ").replace("->", ", target ");
 
 /** @param {readonly string[]} voters */
 export const majority = (voters) => Math.floor(voters.length / 2) + 1;

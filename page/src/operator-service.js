@@ -74,7 +74,7 @@ function verdict(status, down, lacksMajority) {
   if (!status.membership.mode) {
     return bad(
       status.readyReplicas > 0
-        ? "Unknown whether the cluster serves: it has ready pods, but no agent answers the operator."
+        ? "Unknown whether the cluster serves: it has ready members, but no agent answers the operator."
         : `Not serving${status.stage === undefined ? " yet" : ""}: no agent answers.`,
     );
   }
@@ -105,3 +105,9 @@ function verdict(status, down, lacksMajority) {
 
 /** @param {{conditions?: Condition[]}} status @param {string} type */
 const condition = ({ conditions = [] }, type) => conditions.find((each) => each.type === type);
+
+/** The local mode runs the operator's code, whose sentences speak of pods, with processes. @param {object} status */
+export const withoutPods = (status) =>
+  JSON.parse(JSON.stringify(status), (key, value) =>
+    key === "message" || key === "reason" ? value?.replace(/(?<= )pods?(?=[ .,;:]|$)/g, (/** @type {string} */ word) => (word === "pods" ? "processes" : "process")) : value,
+  );

@@ -1,10 +1,10 @@
 // The operator's page: all clusters in brief, and one of them as its resource's status has it.
 
 import { gates } from "./gates.js";
-import { inOrder, ladder, newestFirst, otherModes } from "./model.js";
+import { clauses, inOrder, ladder, LOADING, newestFirst, otherModes } from "./model.js";
 import { ask, decoded, repeat } from "./net.js";
 import { membersOf } from "./operator-members.js";
-import { downOf, serviceOf, votersOf } from "./operator-service.js";
+import { downOf, serviceOf, votersOf, withoutPods } from "./operator-service.js";
 import { drains, queueNote, suspension } from "./waits.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -48,15 +48,20 @@ export function watchOperator(listed, changed, heard) {
         total = list.total;
         nextList = performance.now() + Math.max(OFTEN_MS - 100, clusters.length * MS_A_CLUSTER);
       }
-      const chosen = decoded(location.hash.slice(1)) || choice(clusters);
+      const { hash } = location;
+      const chosen = decoded(hash.slice(1)) || choice(clusters);
       listed(clusters, total, chosen);
-      changed(chosen ? await read(chosen) : "There is no cluster yet.");
+      const cluster = chosen ? await read(chosen) : "There is no cluster yet.";
+      if (hash === location.hash) {
+        changed(cluster);
+      }
       heard(null);
     } catch (problem) {
       heard(String(/** @type {Error} */ (problem).message));
     }
     return OFTEN_MS;
   };
+  addEventListener("hashchange", () => changed(LOADING));
   addEventListener("hashchange", repeat(look));
 }
 
@@ -73,7 +78,8 @@ async function read(chosen) {
     return unknown;
   }
   try {
-    return detail(await ask(`status/${chosen}`));
+    const resource = await ask(`status/${chosen}`);
+    return detail(resource.agentPage ? { ...resource, status: withoutPods(resource.status) } : resource);
   } catch (problem) {
     if (/** @type {Error} */ (problem).cause === 404) {
       return unknown;
@@ -97,7 +103,7 @@ function detail({ namespace, name, stage: wanted, status, members: seen = [], wo
     conditions: troubles,
     explains: false,
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
-    progress: [rollout.message, soak(conditions)].filter(Boolean).join(". "),
+    progress: clauses([rollout.message, soak(conditions)].filter(Boolean), ". "),
     gates: gates(rollout),
     asked: "as reported by the agents that answer the operator",
     work: leads ? work : null,

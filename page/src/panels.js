@@ -1,9 +1,10 @@
 // The parts of the page beside the ring. Each draws what it is given.
 
 import { element } from "./dom.js";
-import { STATES } from "./model.js";
+import { stageInWords, STATES } from "./model.js";
 import { address } from "./operator.js";
 import { mark } from "./ring.js";
+import { clock, command, prose } from "./text.js";
 import { STATUSES } from "./work/model.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -35,14 +36,14 @@ export const gate = ({ name, verdict, evidence }) =>
     { class: verdict },
     element("span", { class: "sign", "aria-hidden": "true" }, VERDICTS[verdict].sign),
     element("span", {}, name, element("span", { class: "unseen" }, ` ${VERDICTS[verdict].words}`)),
-    element("i", {}, evidence),
+    element("i", {}, ...prose(evidence)),
   );
 
 /** @param {Pick<Cluster, "work" | "pieces" | "workNote" | "waits">} cluster */
 export function queue({ work, pieces, workNote, waits = [] }) {
-  const notes = waits.map((sentence) => element("p", {}, sentence));
+  const notes = waits.map((sentence) => element("p", {}, ...prose(sentence)));
   if (work === null) {
-    return [element("p", {}, workNote), ...notes];
+    return [element("p", {}, ...prose(workNote)), ...notes];
   }
   const counts = Object.entries(work)
     .filter(([status]) => status !== "total")
@@ -65,18 +66,18 @@ export function workPlace(place) {
   }
   return "link" in place
     ? ["Sweeps and items are in ", element("a", { href: place.link }, "Work on an agent's page"), "."]
-    : ["Sweeps and items are in Work on an agent's page. To open it, run ", element("code", {}, place.command)];
+    : ["Sweeps and items are in Work on an agent's page. To open it, run ", command(place.command)];
 }
 
 /** @param {{type: string, text: string}} condition */
-export const condition = ({ type, text }) => element("li", {}, element("b", {}, `${type}: `), text);
+export const condition = ({ type, text }) => element("li", {}, element("b", {}, `${type}: `), ...prose(text));
 
 /** @param {import("./model.js").Pool[]} pools */
 export const poolList = (pools) =>
   pools.flatMap(({ name, desired, pods, busy, idle, decision, trouble }) => [
     element("h3", {}, `Pool ${name}`),
     element("p", {}, `${pods ?? 0} of ${desired ?? 0} pods, ${busy ?? 0} busy, ${idle ?? 0} idle`),
-    ...[decision, trouble].flatMap((sentence) => (sentence ? [element("p", {}, sentence)] : [])),
+    ...[decision, trouble].flatMap((sentence) => (sentence ? [element("p", {}, ...prose(sentence))] : [])),
   ]);
 
 /** @param {Cluster["events"][number]} event */
@@ -88,22 +89,13 @@ export const happening = ({ at, mark: sign, text }) =>
     sign in STATES
       ? mark(/** @type {import("./model.js").State} */ (sign))
       : element("span", { class: "sign", "aria-hidden": "true" }, SIGNS[/** @type {"LEADER" | "NOTE"} */ (sign)]),
-    element("span", {}, text),
+    element("span", {}, ...prose(text)),
   );
 
 /** @param {Brief & {chosen: boolean}} cluster */
 export function row({ chosen, ...cluster }) {
   const name = address(cluster);
   const link = element("a", { href: `#${encodeURIComponent(name)}`, ...(chosen ? { "aria-current": "true" } : {}) }, name);
-  const cells = [cluster.phase ?? "not reconciled yet", cluster.stage ?? "", cluster.alive ?? "", cluster.leader ?? "none"];
+  const cells = [cluster.phase ?? "not reconciled yet", stageInWords(cluster.stage ?? ""), cluster.alive ?? "", cluster.leader ?? "none"];
   return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text)));
-}
-
-const TIME = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
-const DAY_AND_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
-
-/** Today's times without the day. @param {string} at RFC 3339 */
-export function clock(at) {
-  const time = new Date(at);
-  return (time.toDateString() === new Date().toDateString() ? TIME : DAY_AND_TIME).format(time);
 }

@@ -93,6 +93,8 @@ describe("the local mode", { concurrency: true }, () => {
         await shows(page, "#gates li.fail", "Raft available");
         assert.doesNotMatch(await gates(page, "pass"), /Raft|voters|data/);
         assert.equal(await gates(page, "wait"), "");
+        assert.doesNotMatch(await gates(page, "pass"), /acknowledged|modes/);
+        assert.doesNotMatch(await page.locator("#cluster").innerText(), /\bpods?\b|\.;|\dT\d/);
         await assertOnFirstScreen(page);
         await assertAccessible(page);
 
@@ -102,7 +104,7 @@ describe("the local mode", { concurrency: true }, () => {
         await shows(page, "#summary", "0 of 5 members alive, 5 not answering");
         assert.equal(await page.locator("#banner .down", { hasText: "not running" }).count(), 5);
         assert.equal(await gates(page, "pass"), "");
-        assert.doesNotMatch((await page.locator("#cluster").textContent()) ?? "", /no pods yet/);
+        assert.doesNotMatch((await page.locator("#cluster").textContent()) ?? "", /no processes yet/);
         assert.doesNotMatch(local.printed().slice(earlier), /MembersRecovered/);
         await assertOnFirstScreen(page);
 

@@ -13,7 +13,7 @@ test("a roll-out with a fault can be followed", async () => {
       assert.match((await page.locator("#progress").textContent()) ?? "", /UDP 7947 is <b>blocked<\/b>/);
       await page.locator("#ladder li", { hasText: "rolling out, step 1" }).waitFor();
       assert.equal(await page.locator("#ring .ALIVE").count(), 3);
-      assert.match((await page.locator("#clusters tr").first().textContent()) ?? "", /demo.*0->1.*3\/3/);
+      assert.match((await page.locator("#clusters tr").first().textContent()) ?? "", /demo.*0, target 1.*3\/3/);
 
       await page.getByRole("link", { name: /\/diskless$/ }).click();
       await page.locator("#banner", { hasText: /Voters: diskless-0.*The cluster has no volumes/ }).waitFor();

@@ -222,3 +222,68 @@ test("the operator's page loads at a malformed address, and marks its data as ol
     }),
   );
 });
+
+test("events and steps follow a member that returns while no event arrives, and a refusal is not asked for again", async () => {
+  const documents = { "/status": agentStatus(names(3), { "demo-1": "FAILED" }), "/members/demo-1/why": why("demo-1", "FAILED", ["demo-0"]) };
+  await serving(documents, ({ url, tell }) =>
+    visit(browser, url, async (page) => {
+      tell("member", { node_id: "demo-1", state: "FAILED", previous: "SUSPECTED", accusers: ["demo-0"], at: new Date().toISOString() });
+      await page.locator("#events li", { hasText: "demo-1 failed" }).waitFor();
+      await page.locator("#accused button").click();
+      await page.locator("#member", { hasText: /It has failed\..*suspected by demo-0/ }).waitFor();
+      await page.locator("#work", { hasText: "The queue is off" }).waitFor();
+      /** @type {string[]} */
+      const asked = [];
+      page.on("request", (request) => asked.push(request.url()));
+
+      documents["/status"] = agentStatus(names(3));
+      await Promise.all([page.waitForResponse(/why$/), refresh(page)]);
+      await page.locator("#events li:first-child", { hasText: "demo-1 alive" }).waitFor();
+      documents["/members/demo-1/why"] = why("demo-1", "ALIVE", ["demo-2"]);
+      await page.locator("#member li", { hasText: "by demo-2" }).waitFor();
+      assert.deepEqual(asked.filter((each) => each.includes("raft/suspended")), []);
+    }),
+  );
+});
+
+test("a phone shows the state beside a long name and whole options, and nothing under the name of what is loading", async () => {
+  const name = "resnet50-imagenet-learning-rate-and-weight-decay-2026-01";
+  const at = "2026-01-02T03:04:05Z";
+  const counts = { pending: 0, claimed: 0, running: 0, completed: 1, failed: 0, cancelled: 0, deleted: 0, total: 1 };
+  const sweep = { ...counts, name, work_type: name, size: 1, submitted: 1, submission_complete: true, forgotten: {}, held: 1, bytes: 9, pinned_bytes: 9 };
+  const item = { work_id: `${name}-1`, work_type: name, config: { name }, status: "completed", attempt: 2, attempts: 2, max_attempts: 2, created_at: at, changed_at: at };
+  const documents = {
+    "/status": { ...agentStatus(names(1)), swim_raft: { membership_mode: "swim", consensus_mode: "raft", raft: { enabled: true, available: true } } },
+    "/work-sweeps": { sweeps: [sweep] },
+    [`/work-sweeps/${name}`]: sweep,
+    "/work/stats": counts,
+    [`/work/stats?by=type&sweep=${name}&consistency=stale`]: { ...counts, types: {} },
+    "/work": { items: [item], next: null },
+    [`/work/${item.work_id}`]: item,
+    [`/work/${item.work_id}/output`]: { enabled: true, attempt: 2, attempts: [1, 2], parts: [{ text: "the second attempt" }], unreachable: [] },
+  };
+  const use = async (/** @type {import("playwright-core").Page} */ page) => {
+    await page.locator("#output", { hasText: "the second attempt" }).waitFor();
+    await page.locator("#items tr").waitFor();
+    for (const table of ["#sweep-rows", "#items"]) {
+      const hidden = await page.locator(`${table} td:nth-child(3)`).evaluate((cell) => cell.getBoundingClientRect().right - Number(cell.closest(".scroll")?.getBoundingClientRect().right));
+      assert.ok(hidden <= 0, `${hidden} pixels of the state in ${table} are out of view`);
+    }
+    const collect = page.locator("#sweep-facts .command").first();
+    await collect.click();
+    assert.equal(await page.evaluate(() => String(getSelection())), `ringrift work results --sweep ${name} --collect >> ${name}.jsonl`);
+    assert.equal(await collect.getByText("--collect", { exact: true }).evaluate((word) => word.getClientRects().length), 1);
+    await assertFits(page);
+
+    await page.route(/\/work/, () => {});
+    await page.locator("#output-attempt").selectOption("1");
+    assert.equal(await page.locator("#output").innerText(), "Loading ...");
+    await page.evaluate(() => (location.hash = "#work?sweep=other&id=other-1"));
+    await page.locator("#item-title", { hasText: "other-1" }).waitFor();
+    assert.equal(await page.locator("#sweep-name").innerText(), "other");
+    for (const part of ["#selected-work", "#item-list", "#item-body"]) {
+      assert.equal((await page.locator(part).innerText()).trim(), "Loading ...");
+    }
+  };
+  await serving(documents, ({ url }) => visit(browser, `${url}#work?sweep=${name}&id=${item.work_id}`, use, { viewport: PHONE }));
+});

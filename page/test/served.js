@@ -8,7 +8,7 @@ const PAGE = new URL("../dist/ui.html", import.meta.url);
 /**
  * @typedef {object} Served
  * @property {string} url of the page
- * @property {Record<string, unknown>} documents by path; may be changed while it is served
+ * @property {Record<string, unknown>} documents by path, with or without a query; may be changed while it is served
  * @property {(name: string, data: object) => void} tell sends an event to every reader of /events, or keeps it for the first one
  * @property {() => void} close
  */
@@ -31,7 +31,7 @@ export async function serve(documents) {
       send();
       response.on("close", () => readers.delete(response));
     } else {
-      const found = documents[path];
+      const found = documents[request.url ?? ""] ?? documents[path];
       response.statusCode = found === undefined ? 404 : 200;
       response.setHeader("content-type", "application/json").end(JSON.stringify(found ?? { error: "not here", code: "NOT_FOUND" }));
     }

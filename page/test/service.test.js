@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { serviceOf } from "../src/agent-service.js";
+import { gatesOf, livingLeader, serviceOf } from "../src/agent-service.js";
+import { clauses, stageInWords } from "../src/model.js";
+import { clock, withLocalTimes } from "../src/text.js";
 import { withAgents } from "./agents.js";
 import { assertAccessible, assertInView, launch, PHONE, refresh, visit } from "./browser.js";
 import { agentStatus } from "./served.js";
@@ -52,4 +54,29 @@ test("a member that does not vote claims no service that it cannot know of", () 
     return serviceOf(status, { members, leader: { id: "a", epoch: 2, source: "raft" }, work: null }).service.ok;
   };
   assert.deepEqual([seen(["b"]), seen(["a", "b"]), seen([], { lost_state: { group: LOST_GROUP } })], [true, false, false]);
+});
+
+test("a voter whose Raft has noticed nothing yet agrees with the members that it shows", () => {
+  const voters = ["a", "b", "c"];
+  const raft = { enabled: true, available: true, voters, leader: "b" };
+  const status = { ...agentStatus(["a"]), replicated_state: {}, swim_raft: { membership_mode: "swim", consensus_mode: "raft", raft } };
+  const seen = (/** @type {Record<string, import("../src/model.js").State>} */ states) => {
+    const members = voters.map((id) => ({ id, state: states[id] ?? "ALIVE", since: "", stage: 4, accusers: [], voter: true }));
+    const cluster = { members, leader: livingLeader({ id: "b", epoch: 2, source: "raft" }, members), work: null };
+    const ticks = gatesOf(status, cluster).filter(({ verdict }) => verdict === "pass");
+    return [serviceOf(status, cluster).service.text.split(",")[0], ...ticks.map(({ name }) => name)];
+  };
+  assert.deepEqual(seen({}), ["Serving a leader", "acknowledged", "one leader", "Raft available", "data intact"]);
+  assert.deepEqual(seen({ c: "FAILED" }), ["Serving a leader", "one leader", "Raft available", "data intact"]);
+  assert.deepEqual(seen({ b: "SUSPECTED" }), ["The cluster may not serve"]);
+  assert.deepEqual(seen({ b: "FAILED" }), ["Not serving"]);
+  assert.deepEqual(seen({ a: "SUSPECTED", c: "FAILED" }), ["The cluster may not serve", "one leader"]);
+  assert.deepEqual(seen({ b: "LEFT", c: "FAILED" }), ["Not serving"]);
+});
+
+test("texts are plain, and times are local except in commands", () => {
+  const at = "2026-01-02T03:04:05Z";
+  assert.equal(withLocalTimes(`Lost at ${at}. Run: kubectl annotate a=${at}`), `Lost at ${clock(at)}. Run: kubectl annotate a=${at}`);
+  assert.equal(clauses(["An election is in progress.", "No leader."]), "An election is in progress; No leader.");
+  assert.deepEqual(["4", "0->1", "->0"].map(stageInWords), ["4", "0, target 1", "target 0"]);
 });

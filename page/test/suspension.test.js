@@ -28,7 +28,7 @@ test("the operator's page shows a suspension, the modes that run, and a held dra
     await page.locator("#work", { hasText: "Waiting items: 40" }).waitFor();
     assert.match(
       (await page.locator("#work").textContent()) ?? "",
-      /Remove the mode.*demo-1 \(a and 1 more\).*log is on demo-0.*node drain of demo-1 .* until 2026-01-02T15:00:00Z/,
+      /Remove the mode.*demo-1 \(a and 1 more\).*log is on demo-0.*node drain of demo-1 .* until Jan \d, 2026, [^Z]* at the latest/,
     );
     assert.match((await page.locator("#ladder .current").textContent()) ?? "", /consensus bully/);
     await assertAccessible(page);

@@ -1,8 +1,9 @@
 // Elements that several panels of the view of work use.
 
 import { element, shape } from "../dom.js";
+import { command, prose } from "../text.js";
 
-/** @typedef {{name: string, text: string, href?: string}} Fact */
+/** @typedef {{name: string, text: string, href?: string, draw?: "prose" | "command"}} Fact without `draw`, the text is shown as it is */
 
 const BAR = ["completed", "failed", "cancelled", "deleted", "running", "claimed"];
 
@@ -22,9 +23,9 @@ export function bar(counts) {
 export function facts(all) {
   const rows = all
     .filter(({ text }) => text)
-    .flatMap(({ name, text, href }) => [
+    .flatMap(({ name, text, href, draw }) => [
       element("dt", { "data-key": name }, name),
-      element("dd", { "data-key": name }, href ? element("a", { href }, text) : text),
+      element("dd", { "data-key": name }, ...(draw === "prose" ? prose(text) : [draw ? command(text) : href ? element("a", { href }, text) : text])),
     ]);
   return rows.length === 0 ? [] : [element("dl", {}, ...rows)];
 }

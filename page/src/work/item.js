@@ -2,8 +2,9 @@
 
 import { element, find, part, set, write } from "../dom.js";
 import { ask, encoded } from "../net.js";
-import { clock } from "../panels.js";
+import { clock } from "../text.js";
 import { facts } from "./elements.js";
+import { Loading } from "./loading.js";
 import { documentText, firstLine, formatDuration, hashOf, prefixOf } from "./model.js";
 import { OutputPanel } from "./output.js";
 
@@ -13,7 +14,9 @@ const DOCUMENTS = { error: "Error", result: "Result", progress: "Progress", conf
 
 export class ItemPanel {
   #id = "";
+  #isNew = false;
   #isSettling = false;
+  #loading = new Loading("item-body");
   #facts = part(find("item-facts"), facts);
   #attempts = part(find("item-attempts"), attempts);
   #documents = part(find("item-documents"), documents);
@@ -29,23 +32,38 @@ export class ItemPanel {
   }
 
   /** @param {import("./model.js").Selection} selection */
-  async refresh(selection) {
+  select(selection) {
     const { id } = selection;
+    this.#loading.want(id);
     if (id === "") {
       this.#close();
       return;
     }
     set(find("close-item"), { href: hashOf({ ...selection, id: "" }) });
+    if (id !== this.#id) {
+      this.#id = id;
+      this.#isNew = true;
+      find("item").hidden = false;
+      write(find("item-title"), id);
+      this.reveal();
+    }
+  }
+
+  /** @param {import("./model.js").Selection} selection */
+  async refresh({ id }) {
+    if (id === "") {
+      return;
+    }
     // An item that was deleted or forgotten is no problem of the view, so its message stands in the panel.
     const item = await ask(`work/${encoded(id)}?consistency=stale`).then(
       // An id such as ".." or "stats" leads to another route.
       (answer) => (answer.work_id === id ? answer : `There is no work ${id}.`),
       (/** @type {Error} */ problem) => (problem.cause === 404 || problem.cause === 400 ? problem.message : Promise.reject(problem)),
     );
-    const opened = id !== this.#id;
-    this.#id = id;
-    find("item").hidden = false;
-    write(find("item-title"), id);
+    if (id !== this.#id) {
+      return;
+    }
+    this.#loading.drawn(id);
     const found = typeof item === "object";
     this.#facts(found ? factsOf(item) : [{ name: "Problem", text: item }]);
     this.#attempts(item.history ?? []);
@@ -53,7 +71,8 @@ export class ItemPanel {
       Object.entries(DOCUMENTS).flatMap(([field, title]) => ((item[field] ?? null) === null ? [] : [{ title, text: documentText(item[field]) }])),
     );
     find("item-output").hidden = !found || item.attempt === 0;
-    if (opened) {
+    if (this.#isNew) {
+      this.#isNew = false;
       this.reveal();
     }
     if (found && item.attempt > 0) {
@@ -94,7 +113,7 @@ export class ItemPanel {
 function factsOf(item) {
   const prefix = prefixOf(item.work_id);
   return [
-    { name: "Status", text: [item.status, item.pending_message].filter(Boolean).join(": ") },
+    { name: "Status", text: [item.status, item.pending_message].filter(Boolean).join(": "), draw: "prose" },
     { name: "Type", text: item.work_type, href: hashOf({ type: item.work_type }) },
     item.sweep ? { name: "Sweep", text: item.sweep, href: hashOf({ sweep: item.sweep }) } : { name: "Id prefix", text: prefix, href: hashOf({ prefix }) },
     { name: "Node", text: item.claimed_by },

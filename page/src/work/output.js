@@ -1,6 +1,7 @@
 // What one attempt of a work item has printed.
 
 import { element, find, part } from "../dom.js";
+import { LOADING } from "../model.js";
 import { ask, encoded, NO_ANSWER } from "../net.js";
 import { hasSelection } from "../patch.js";
 import { formatCount, queryOf, terminalText } from "./model.js";
@@ -13,8 +14,8 @@ const FOLLOW_PIXELS = 20;
 
 export class OutputPanel {
   #item = "";
-  /** @type {{attempt: string, sections: Section[]}} */
-  #shown = { attempt: "", sections: [] };
+  /** @type {Section[]} */
+  #shown = [];
   #choice = /** @type {HTMLSelectElement} */ (find("output-attempt"));
   #box = find("output");
   #options = part(this.#choice, (/** @type {number[]} */ attempts) => [
@@ -27,7 +28,15 @@ export class OutputPanel {
 
   /** @param {() => void} chosen is called when the user wants another attempt */
   constructor(chosen) {
-    this.#choice.addEventListener("change", chosen);
+    this.#choice.addEventListener("change", () => {
+      this.#clear();
+      chosen();
+    });
+  }
+
+  #clear() {
+    this.#shown = [];
+    this.#sections([{ note: LOADING }]);
   }
 
   /** @param {{work_id: string, created_at: string}} item */
@@ -36,26 +45,28 @@ export class OutputPanel {
     if (opened) {
       this.#item = `${id} ${created}`;
       this.#choice.value = "";
-      this.#shown = { attempt: "", sections: [] };
-      this.#sections([]);
+      find("output-choice").hidden = true;
+      this.#clear();
     }
     const attempt = this.#choice.value;
     const output = await ask(`work/${encoded(id)}/output${queryOf({ attempt })}`).catch((/** @type {Error} */ problem) => problem);
+    if (attempt !== this.#choice.value) {
+      return;
+    }
     if (output instanceof Error) {
-      const kept = attempt === this.#shown.attempt ? this.#shown.sections : [];
+      const kept = this.#shown;
       const why = output.message === NO_ANSWER ? "the agent does not answer" : isOff(output) ? "the queue is off" : output.message;
       this.#sections([...kept, { note: `[${kept.length > 0 ? "Newer output" : "The output"} cannot be read: ${why}]` }]);
       return;
     }
-    const wanted = this.#choice.value;
     this.#options(output.attempts);
-    if (this.#choice.value !== wanted) {
-      this.#choice.value = wanted;
+    if (this.#choice.value !== attempt) {
+      this.#choice.value = attempt;
     }
-    find("output-choice").hidden = wanted === "" && output.attempts.every((/** @type {number} */ each) => each === output.attempt);
+    find("output-choice").hidden = attempt === "" && output.attempts.every((/** @type {number} */ each) => each === output.attempt);
     const follows = this.#box.scrollHeight - this.#box.scrollTop - this.#box.clientHeight < FOLLOW_PIXELS;
-    this.#shown = { attempt, sections: sectionsOf(output) };
-    this.#sections(this.#shown.sections);
+    this.#shown = sectionsOf(output);
+    this.#sections(this.#shown);
     if (follows && !hasSelection(this.#box)) {
       this.#box.scrollTop = this.#box.scrollHeight;
     }

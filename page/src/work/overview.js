@@ -3,6 +3,7 @@
 import { element, find, list, part, write } from "../dom.js";
 import { ask } from "../net.js";
 import { bar } from "./elements.js";
+import { Loading } from "./loading.js";
 import { describeProgress, formatCount, formatDuration, formatRate, hashOf, isPaused, queryOf, STATUSES } from "./model.js";
 import { RateMeter } from "./rates.js";
 import { countsOf, describeSweep, isPartlyKept } from "./sweep-model.js";
@@ -17,6 +18,7 @@ export class Overview {
   #filter = { sweep: "", prefix: "", type: "" };
   #rates = new RateMeter(this.#filter);
   #paused = "";
+  #loading = new Loading("selected-work");
   /** @type {Progress | null} what is shown, without its estimate */
   #reached = null;
   #progress = part(find("sweep"), progress);
@@ -25,6 +27,13 @@ export class Overview {
 
   constructor() {
     find("type-columns").append(...COLUMNS.map((name) => element("th", { scope: "col" }, name)));
+  }
+
+  /** @param {import("./model.js").Selection} selection */
+  select({ sweep, prefix, type }) {
+    find("chosen-sweep").hidden = sweep === "";
+    write(find("sweep-name"), sweep);
+    this.#loading.want(queryOf({ sweep, prefix, type }));
   }
 
   /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps @param {boolean} serves */
@@ -67,6 +76,7 @@ export class Overview {
       this.#names(Object.keys(stats.types));
     }
     write(find("more-types"), stats.more_types > 0 ? `${formatCount(stats.more_types)} more types are not listed. Filter by type to see one.` : "");
+    this.#loading.drawn(queryOf({ sweep, prefix, type }));
   }
 
   /** Withdraws the estimate while work cannot be read. @param {string} note */

@@ -2,10 +2,24 @@
 
 import { ask, needsToken } from "../net.js";
 
+/** An agent that knows no suspended queue learns of none until the queue has run again. */
+let knowsNone = false;
+
+export function queueRuns() {
+  knowsNone = false;
+}
+
+/** @returns {Promise<any>} null if it cannot be read */
+const suspendedQueue = () =>
+  ask("raft/suspended").catch((/** @type {Error} */ problem) => {
+    knowsNone = problem.cause === 404;
+    return null;
+  });
+
 /** Only a voter that has run Raft knows what a suspended queue holds. */
 export async function offNote() {
   const rule = "Work needs spec.stage 3 or 4, and spec.consensus.mode must not be bully.";
-  const last = await ask("raft/suspended").catch(() => null);
+  const last = knowsNone ? null : await suspendedQueue();
   if (!last || last.empty) {
     return `The queue is off, and any work in it is suspended. ${rule}`;
   }

@@ -20,8 +20,6 @@ export class SweepList {
     this.#rows(shown.map((sweep) => ({ sweep, chosen: sweep.name === name, holdsMost: sweep === holder })));
     const more = all.length - shown.length;
     write(find("more-sweeps"), more > 0 ? `${formatCount(more)} more sweeps are not listed. Enter an id prefix to see one.` : "");
-    find("chosen-sweep").hidden = name === "";
-    write(find("sweep-name"), name);
     this.#facts(selected ? factsOf(selected) : []);
   }
 }
@@ -60,8 +58,8 @@ function factsOf(sweep) {
     { name: "State", text: stateOf(sweep).text },
     { name: "Space", text: `${formatBytes(sweep.bytes)}, of which ${formatBytes(sweep.pinned_bytes)} cannot be forgotten yet` },
     { name: "Held results", text: held > 0 ? formatCount(held) : "" },
-    { name: "To collect", text: isUnread ? `${commandFor("results", name)} --collect` : "" },
-    { name: "To release", text: isUnread ? commandFor("release", name) : "" },
+    { name: "To collect", text: isUnread ? `${commandFor("results", name)} --collect` : "", draw: "command" },
+    { name: "To release", text: isUnread ? commandFor("release", name) : "", draw: "command" },
     { name: "Forgotten", text: forgotten > 0 ? `${formatCount(forgotten)} ended items are no longer kept, and are missing from the tables below` : "" },
     { name: "Failed attempts", text: sweep.failed_attempts > 0 ? formatCount(sweep.failed_attempts) : "" },
     { name: "Last error", text: lastError ? `${lastError.work_id}: ${firstLine(lastError.error)}` : "", href: hashOf({ sweep: name, id: lastError?.work_id ?? "" }) },

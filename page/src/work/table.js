@@ -2,8 +2,9 @@
 
 import { element, find, list, part } from "../dom.js";
 import { ask } from "../net.js";
-import { clock } from "../panels.js";
+import { clock } from "../text.js";
 import { isInUse } from "../patch.js";
+import { Loading } from "./loading.js";
 import { firstLine, hashOf, queryOf } from "./model.js";
 import { keptOf } from "./sweep-model.js";
 
@@ -19,6 +20,7 @@ const MAX_CELL_CHARACTERS = 500;
 
 export class ItemTable {
   #filter = "";
+  #loading = new Loading("item-list");
   /** @type {string[]} where each page after the first begins, up to the one that is shown */
   #cursors = [];
   /** @type {string | null} */
@@ -31,36 +33,55 @@ export class ItemTable {
   /** @param {() => void} turned is called when the user wants another page */
   constructor(turned) {
     this.#columns(COLUMNS);
+    const turn = () => {
+      this.#loading.want(this.#place());
+      turned();
+    };
     find("older").addEventListener("click", () => {
       if (this.#next !== null) {
         this.#cursors.push(this.#next);
         this.#next = null;
-        turned();
+        turn();
       }
     });
     find("newer").addEventListener("click", () => {
       this.#cursors.pop();
-      turned();
+      turn();
     });
+  }
+
+  /** Tells the pages of all selections apart. */
+  #place(filter = this.#filter) {
+    return `${filter} ${this.#cursors.at(-1) ?? ""}`;
+  }
+
+  /** @param {import("./model.js").Selection} selection */
+  select(selection) {
+    if (filterOf(selection) !== this.#filter) {
+      this.#filter = filterOf(selection);
+      this.#cursors = [];
+      this.#next = null;
+    }
+    this.#loading.want(this.#place());
   }
 
   /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps */
   async refresh(selection, { selected }) {
     const { sweep, prefix, type, status } = selection;
     const whole = selected !== null && selected.bytes <= keptOf(selected) * SMALL_ITEM_BYTES;
-    const filter = queryOf({ sweep, prefix, type, status });
-    if (filter !== this.#filter) {
-      this.#filter = filter;
-      this.#cursors = [];
-    }
+    const place = this.#place(filterOf(selection));
     const paging = { order: "newest", after: this.#cursors.at(-1), limit: PAGE };
     const page = await ask(`work${queryOf({ sweep, prefix, type, status, ...paging, brief: String(!whole), consistency: "stale" })}`);
+    if (place !== this.#place()) {
+      return;
+    }
+    this.#loading.drawn(place);
     this.#next = page.next;
     find("older").toggleAttribute("disabled", page.next === null);
     find("newer").toggleAttribute("disabled", this.#cursors.length === 0);
     this.#columns(whole ? COLUMNS_WITH_DOCUMENTS : COLUMNS);
     this.#show(
-      filter + queryOf(paging),
+      place,
       page.items.map((/** @type {any} */ item) => ({
         id: item.work_id,
         href: hashOf({ ...selection, id: item.work_id }),
@@ -87,6 +108,9 @@ export class ItemTable {
     this.#rows(rows);
   }
 }
+
+/** @param {import("./model.js").Selection} selection */
+const filterOf = ({ sweep, prefix, type, status }) => queryOf({ sweep, prefix, type, status });
 
 /** @param {unknown} value */
 const oneLine = (value) => JSON.stringify(value).slice(0, MAX_CELL_CHARACTERS);

@@ -1,8 +1,8 @@
 // The view of work. The address holds what is selected, so that a link or the back button leads to the same sweep or item.
 
 import { element, find, write } from "../dom.js";
-import { needsToken, NO_ANSWER, repeat } from "../net.js";
-import { clock } from "../panels.js";
+import { ask, needsToken, NO_ANSWER, repeat } from "../net.js";
+import { clock, withLocalTimes } from "../text.js";
 import { ItemPanel } from "./item.js";
 import { Login } from "./login.js";
 import { hashOf, selectionOf, STATUSES } from "./model.js";
@@ -22,7 +22,8 @@ export class WorkView {
   #login = new Login(() => this.#refreshNow());
   #overview = new Overview();
   #item = new ItemPanel(() => this.#refreshNow());
-  #panels = [new SweepList(), this.#overview, new OutsideWorkers(), new ItemTable(() => this.#refreshNow()), this.#item];
+  #table = new ItemTable(() => this.#refreshNow());
+  #panels = [new SweepList(), this.#overview, new OutsideWorkers(), this.#table, this.#item];
   #readAt = "";
   #service;
   #refreshNow;
@@ -66,7 +67,7 @@ export class WorkView {
     for (const name of FILTERS) {
       this.#field(name).value = selection?.[name] ?? "";
     }
-    this.#refreshNow();
+    this.#select();
   }
 
   /** Typing replaces the address, because each letter would otherwise be a step in the browser's history. */
@@ -74,6 +75,15 @@ export class WorkView {
     const filter = Object.fromEntries(FILTERS.map((name) => [name, this.#field(name).value.trim()]));
     const sweep = filter.prefix ? "" : selectionOf(location.hash)?.sweep;
     history.replaceState(null, "", hashOf({ ...selectionOf(location.hash), ...filter, sweep: sweep ?? "" }));
+    this.#select();
+  }
+
+  /** The panels learn of a selection at once, because its data may take long. */
+  #select() {
+    const selection = selectionOf(location.hash);
+    if (selection !== null) {
+      [this.#overview, this.#table, this.#item].forEach((panel) => panel.select(selection));
+    }
     this.#refreshNow();
   }
 
@@ -93,11 +103,12 @@ export class WorkView {
 
   /** @param {import("./model.js").Selection} selection @returns {Promise<Error | undefined>} what kept a panel from being refreshed */
   async #show(selection) {
-    const sweeps = await this.#records.read(selection);
     if (this.#service().off) {
-      // A voter in shadow mode still answers from its copy.
+      // A voter in shadow mode would still answer from its copy, so this asks only whether the agent is there.
+      await ask("status");
       return OFF;
     }
+    const sweeps = await this.#records.read(selection);
     find("work-panels").hidden = false;
     const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service().ok)));
     return results.find((result) => result.status === "rejected")?.reason;
@@ -108,14 +119,14 @@ export class WorkView {
     find("work-panels").classList.toggle("old", problem !== undefined);
     if (problem === undefined) {
       this.#readAt = new Date().toISOString();
-      write(find("work-problem"), this.#service().ok ? "" : "No work starts or ends now. This is the last state that a voter knows.");
+      write(find("work-problem"), this.#service().ok ? "" : "Work may not start or end now. This is the last state that a voter knows.");
     } else if (needsToken(problem)) {
       find("work-panels").hidden = true;
       write(find("work-problem"), "");
     } else {
       this.#overview.halt(isOff(problem) ? "Suspended." : "");
       const age = this.#readAt ? ` The data below is from ${clock(this.#readAt)}.` : "";
-      write(find("work-problem"), (await explain(problem)) + age);
+      write(find("work-problem"), withLocalTimes(await explain(problem)) + age);
     }
   }
 }

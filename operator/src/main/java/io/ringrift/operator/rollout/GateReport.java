@@ -32,6 +32,8 @@ public record GateReport(Decision decision, ClusterObservation seen, boolean est
         return gate.verdict() == Verdict.PASS
                 && hasMajority(gate)
                 && switch (gate.name()) {
+                    case ACKNOWLEDGED, MODES ->
+                        answering(seen.members()) == seen.members().size();
                     case ONE_LEADER -> seen.leader().flatMap(seen::report).isPresent();
                     case VOTERS_CAUGHT_UP -> answering(voters()) == voters().size();
                     case DATA_INTACT -> !stateLost;

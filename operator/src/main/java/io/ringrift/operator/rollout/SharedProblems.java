@@ -18,7 +18,7 @@ final class SharedProblems {
 
     /** Adds a problem that reads "a, b: reason". An empty reason leaves only the names. */
     void add(String member, String reason) {
-        String text = reason.isEmpty() ? "" : ": " + reason;
+        String text = reason.isEmpty() ? "" : ": " + reason.replaceFirst("\\.$", "");
         add(member, new Problem(text, text));
     }
 

@@ -28,6 +28,14 @@ class GateReportTest {
     }
 
     @Test
+    void aSilentMemberHasAcknowledgedNothing() {
+        List<Gate> gates = List.of(Gate.pass(Name.ACKNOWLEDGED), Gate.pass(Name.MODES));
+        assertThat(report(gates, true, false, "demo-0", "demo-1", "demo-2").passing())
+                .containsExactly("Acknowledged", "Modes");
+        assertThat(report(gates, true, false, "demo-0", "demo-1").passing()).isEmpty();
+    }
+
+    @Test
     void lostDataIsNotIntact() {
         assertThat(report(PASSING, true, true, "demo-0", "demo-1", "demo-2").passing())
                 .containsExactly("OneLeader", "RaftAvailable", "VotersCaughtUp");
