@@ -3,7 +3,7 @@
 import { element, find, list, part, write } from "../dom.js";
 import { bar, facts } from "./elements.js";
 import { firstLine, formatCount, hashOf } from "./model.js";
-import { commandFor, countsOf, forgottenOf, formatBytes, largestHolder, listed, shortProgress, stateOf } from "./sweep-model.js";
+import { collectCommand, commandFor, countsOf, forgottenOf, formatBytes, largestHolder, listed, shortProgress, stateOf } from "./sweep-model.js";
 
 /** @typedef {import("./sweep-model.js").Sweep} Sweep */
 /** @typedef {{sweep: Sweep, chosen: boolean, holdsMost: boolean}} SweepRow */
@@ -58,8 +58,8 @@ function factsOf(sweep) {
     { name: "State", text: stateOf(sweep).text },
     { name: "Space", text: `${formatBytes(sweep.bytes)}, of which ${formatBytes(sweep.pinned_bytes)} cannot be forgotten yet` },
     { name: "Held results", text: held > 0 ? formatCount(held) : "" },
-    { name: "To collect", text: isUnread ? `${commandFor("results", name)} --collect` : "", draw: "command" },
-    { name: "To release", text: isUnread ? commandFor("release", name) : "", draw: "command" },
+    { name: "To collect", text: isUnread ? collectCommand(name) : "", draw: "command" },
+    { name: "To release, which gives them up", text: isUnread ? commandFor("release", name) : "", draw: "command" },
     { name: "Forgotten", text: forgotten > 0 ? `${formatCount(forgotten)} ended items are no longer kept, and are missing from the tables below` : "" },
     { name: "Failed attempts", text: sweep.failed_attempts > 0 ? formatCount(sweep.failed_attempts) : "" },
     { name: "Last error", text: lastError ? `${lastError.work_id}: ${firstLine(lastError.error)}` : "", href: hashOf({ sweep: name, id: lastError?.work_id ?? "" }) },

@@ -28,7 +28,7 @@ import { describeEnded, describeTimeLeft, ENDED, formatCount, sum } from "./mode
 
 const MOST_LISTED = 20;
 
-/** Less than this keeps nobody from submitting. */
+/** Less than this keeps no other work waiting. */
 const NOTABLE_BYTES = 1024 * 1024;
 
 /** @param {number} bytes @returns {string} such as "512 B", "12 KiB" or "8.1 MiB" */
@@ -93,8 +93,11 @@ export function listed(sweeps) {
   return sweeps.filter((sweep) => chosen.has(sweep));
 }
 
+/** @param {string} word */
+const quoted = (word) => (/^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
 /** @param {string} action @param {string} name */
-export function commandFor(action, name) {
-  const quoted = /^\w[\w.:/-]*$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
-  return `ringrift work ${action} --sweep ${quoted}`;
-}
+export const commandFor = (action, name) => `ringrift work ${action} --sweep ${quoted(name)}`;
+
+/** It appends to a file, because collected results may be forgotten. @param {string} name */
+export const collectCommand = (name) => `${commandFor("results", name)} --collect >> ${quoted(`${name.replaceAll("/", "_")}.jsonl`)}`;
