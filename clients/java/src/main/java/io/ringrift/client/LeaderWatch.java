@@ -36,9 +36,9 @@ final class LeaderWatch {
     private boolean hasStarted;
     private long woke = System.nanoTime();
 
-    /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
     private long refusals;
 
+    /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
     private OptionalLong looked = OptionalLong.of(woke);
 
     private LeaderWatch(
