@@ -3,13 +3,12 @@ package io.ringrift.agent.state.finished;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The finished items of one moment, for a backup. Their rows stay readable while the state goes on to change. */
 public final class FinishedCopy {
     private final ArchiveDisk disk;
     private final List<FinishedItem> items;
-    private final Map<RowBatch, RowSource> sources = new IdentityHashMap<>();
+    private final IdentityHashMap<RowBatch, RowSource> sources = new IdentityHashMap<>();
 
     public FinishedCopy(FinishedIndex index, Archive archive) {
         this.disk = archive.disk();

@@ -3,10 +3,14 @@ package io.ringrift.agent.state.finished;
 import io.ringrift.agent.state.model.ResultGroup;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds and orders the finished items without reading the disk. */
@@ -29,11 +33,14 @@ public final class FinishedIndex {
             new SortedChunks<>(Comparator.comparingLong((FinishedItem item) -> item.changedMillis() + item.holdMillis())
                     .thenComparing(BY_END));
 
+    private final Map<Status, Integer> countByStatus = new EnumMap<>(Status.class);
+
     public record TypeAndStatus(String type, Status status) {}
 
     /** @param isInput whether its result is kept for dependants */
     public void add(FinishedItem item, boolean isInput) {
         update(item, isInput, SortedChunks::add);
+        countByStatus.merge(item.status(), 1, Integer::sum);
         ResultGroup.of(item, isInput)
                 .ifPresentOrElse(group -> pinned.add(group, item), () -> forgettable.add(keyOf(item), item));
     }
@@ -41,6 +48,7 @@ public final class FinishedIndex {
     /** @param isInput as when it was added */
     public void remove(FinishedItem item, boolean isInput) {
         update(item, isInput, SortedChunks::remove);
+        countByStatus.merge(item.status(), -1, Integer::sum);
         ResultGroup.of(item, isInput)
                 .ifPresentOrElse(group -> pinned.remove(group, item), () -> forgettable.remove(keyOf(item), item));
     }
@@ -76,6 +84,15 @@ public final class FinishedIndex {
     /** In the order of their ids. */
     public Iterator<FinishedItem> from(String id, boolean inclusive) {
         return byId.from(item -> item.id().compareTo(id) < (inclusive ? 0 : 1));
+    }
+
+    public void forEachWithPrefix(String prefix, Consumer<? super FinishedItem> action) {
+        Predicate<FinishedItem> isBefore = item -> item.id().compareTo(prefix) < 0;
+        byId.forEachBetween(isBefore, isBefore.or(item -> item.id().startsWith(prefix)), action);
+    }
+
+    public boolean hasAny(Status status) {
+        return countByStatus.getOrDefault(status, 0) > 0;
     }
 
     /** In the order in which they ended. */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.finished.Prepared;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -20,12 +21,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -103,7 +105,7 @@ public final class WorkSearch {
     private Prepared<Answer> list(Command.ListWork by) {
         Filter filter = new Filter("", by.type(), by.status(), by.node());
         Page page = new Page(by.limit(), false);
-        for (WorkSummary item : table.range("", by.after())) {
+        for (WorkSummary item : table.range("", by.after(), mayMatchFinished(filter))) {
             if (filter.matches(item) && !page.add(item, item.documentBytes())) {
                 return page.answer(items -> new Answer.WorkPage(items, true));
             }
@@ -113,8 +115,9 @@ public final class WorkSearch {
 
     private Prepared<Answer> search(QueueCommands.Search by) {
         Page page = new Page(Math.max(1, by.limit()), by.brief());
-        for (WorkSummary item :
-                by.newestFirst() ? newest(by) : table.range(by.filter().prefix(), by.after())) {
+        for (WorkSummary item : by.newestFirst()
+                ? newest(by)
+                : table.range(by.filter().prefix(), by.after(), mayMatchFinished(by.filter()))) {
             if (by.filter().matches(item) && !page.add(item)) {
                 WorkSummary last = page.items.getLast();
                 String next = by.newestFirst() ? Long.toString(last.sequence()) : last.id();
@@ -122,6 +125,11 @@ public final class WorkSearch {
             }
         }
         return page.answer(items -> new QueueAnswers.Found(items, Optional.empty()));
+    }
+
+    /** Most items are completed, so a search for another status need not examine them. */
+    private boolean mayMatchFinished(Filter filter) {
+        return filter.status().map(table.finished::hasAny).orElse(true);
     }
 
     /** Returns one item more than fits on the page. A scan is fast enough, and an index would cost memory. */
@@ -132,18 +140,18 @@ public final class WorkSearch {
                 .orElse(Long.MAX_VALUE);
         PriorityQueue<WorkSummary> newest = new PriorityQueue<>(BY_SEQUENCE);
         // Later items tend to have higher ids and to end later, so most items fail the first test.
-        Stream.concat(table.items().descendingMap().values().stream(), table.finished.newestFirst())
-                .forEach(item -> {
-                    boolean full = newest.size() > by.limit();
-                    if ((!full || item.sequence() > newest.element().sequence())
-                            && item.sequence() < before
-                            && by.filter().matches(item)) {
-                        newest.add(item);
-                        if (full) {
-                            newest.remove();
-                        }
-                    }
-                });
+        Stream<FinishedItem> finished = mayMatchFinished(by.filter()) ? table.finished.newestFirst() : Stream.empty();
+        Stream.concat(table.items().descendingMap().values().stream(), finished).forEach(item -> {
+            boolean full = newest.size() > by.limit();
+            if ((!full || item.sequence() > newest.element().sequence())
+                    && item.sequence() < before
+                    && by.filter().matches(item)) {
+                newest.add(item);
+                if (full) {
+                    newest.remove();
+                }
+            }
+        });
         return newest.stream().sorted(BY_SEQUENCE.reversed()).toList();
     }
 
@@ -168,18 +176,21 @@ public final class WorkSearch {
             TypeCounts counts = types.counts(filter.type().get(), now);
             return new Answer.Types(List.of(counts), 0, counts.byStatus());
         }
-        Map<String, Tally> byType = new TreeMap<>();
+        Map<String, Tally> byType = new HashMap<>();
         Tally total = new Tally();
-        for (WorkSummary item : table.range(filter.prefix(), Optional.empty())) {
-            if (filter.matches(item)) {
+        Consumer<WorkSummary> count = item -> {
+            if (filter.matchesApartFromPrefix(item)) {
                 boolean claimable = item instanceof WorkItem pending
                         && pending.isClaimable()
                         && !table.results().withholds(pending);
                 byType.computeIfAbsent(item.type(), type -> new Tally()).add(item, claimable, now);
                 total.add(item, claimable, now);
             }
-        }
+        };
+        table.range(filter.prefix(), Optional.empty(), false).forEach(count);
+        table.finished.forEachWithPrefix(filter.prefix(), count);
         List<TypeCounts> shown = byType.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
                 .limit(WorkTypes.MAX_TYPES)
                 .map(type -> type.getValue().counts(types.rule(type.getKey())))
                 .toList();

@@ -17,6 +17,7 @@ import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.sweep.SweepTable;
 import io.ringrift.agent.state.timeline.Timeline;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -194,10 +195,16 @@ public final class WorkTable {
 
     /** The items whose ids have this prefix and come after the given one, in the order of their ids. */
     Iterable<WorkSummary> range(String prefix, Optional<String> after) {
+        return range(prefix, after, true);
+    }
+
+    Iterable<WorkSummary> range(String prefix, Optional<String> after, boolean withArchive) {
         String from = after.filter(id -> id.compareTo(prefix) >= 0).orElse(prefix);
         boolean inclusive = !after.equals(Optional.of(from));
         return () -> new MergedRange(
-                prefix, items.tailMap(from, inclusive).values().iterator(), finished.from(from, inclusive));
+                prefix,
+                items.tailMap(from, inclusive).values().iterator(),
+                withArchive ? finished.from(from, inclusive) : Collections.emptyIterator());
     }
 
     /** Stores an item that may have stopped waiting. After the upgrade, its time in the queue counts from then. */
