@@ -64,11 +64,14 @@ class UpgradePageIT {
         replaceAgents("new-agents", Release.image("agent"), first);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
-        replaceAgents("old-agents", releasedAgent, startJob("second"));
-        Job third = startJob("third");
+        // Only a cluster that has had no work can go back to the older agents.
+        adopted.setAgentImage(releasedAgent);
+        assertHealthy("old-agents");
+        assertThat(adopted.podsWith(releasedAgent)).isEqualTo(PODS);
+        Job second = startJob("second");
         replaceOperator("old-operator", release, Release::rollBack);
-        finish(third);
-        ShellWorker.assertEachRanOnce(jobs, "jobs-0", 3, PATIENCE);
+        finish(second);
+        ShellWorker.assertEachRanOnce(jobs, "jobs-0", 2, PATIENCE);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
         changeStagesUnderBothOperators(release);

@@ -132,6 +132,7 @@ class FinishedWorkIT {
 
     @Test
     @Tag("root")
+    @Tag("long")
     void aSmallVolumeBoundsFinishedWorkAndAFullOneLosesNothing() throws Exception {
         Map<String, String> alone = new HashMap<>(AgentCluster.THREE_VOTERS);
         alone.put("RAFT_VOTERS", "n-0");

@@ -87,7 +87,7 @@ final class FinishedWorkLoad {
             JsonObject page = send(
                     agent,
                     "GET",
-                    "/work?consistency=stale&limit=1000&prefix=" + type + "-"
+                    "/work?consistency=stale&status=completed&limit=1000&prefix=" + type + "-"
                             + (after.isEmpty() ? "" : "&after=" + after),
                     "");
             for (Object element : page.getJsonArray("items")) {

@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrozenDirectoriesIT {
     private static final String RELEASE = "ringrift.released.name";
 
-    /** These depend on the leader and the time. A new leader renews every lease. */
+    /** These depend on the leader, the time and where items are stored. A new leader renews every lease. */
     private static final Set<String> COMPUTED =
-            Set.of("pending_reason", "pending_message", "expires_in_seconds", "times_out_at");
+            Set.of("pending_reason", "pending_message", "expires_in_seconds", "times_out_at", "bytes", "pinned_bytes");
 
     /** A restore raises the counters. */
     private static final Set<String> CHANGED_BY_A_RESTORE = Set.of("version", "token");
@@ -120,9 +120,25 @@ class FrozenDirectoriesIT {
         then.keySet()
                 .removeIf(key -> Stream.concat(COMPUTED.stream(), ignored.stream())
                         .anyMatch(field -> key.endsWith("." + field)));
+        migrateDefaultHolds(then);
         assertThat(then)
                 .isNotEmpty()
                 .allSatisfy((key, value) -> assertThat(now.get(key)).as(key).isEqualTo(value));
+    }
+
+    /** A read no longer ends the hold of a sweep's item, and a single item that ends from now on is not held. */
+    private static void migrateDefaultHolds(Map<String, Object> leaves) {
+        String flag = "held_until_read";
+        for (String key : List.copyOf(leaves.keySet())) {
+            if (key.endsWith(flag)) {
+                String item = key.substring(0, key.length() - flag.length());
+                if (leaves.get(item + "sweep") != null) {
+                    leaves.remove(key);
+                } else if ("pending".equals(leaves.get(item + "status"))) {
+                    leaves.keySet().removeAll(Set.of(key, item + "hold_seconds"));
+                }
+            }
+        }
     }
 
     private static void flatten(String key, Object value, Map<String, Object> leaves) {

@@ -34,29 +34,30 @@ class UpgradeIT {
             cluster.start();
             cluster.awaitRaft(voters);
 
-            for (Path next : List.of(AgentProcess.jar(), released)) {
-                String name = next.equals(released) ? "by-this-one" : "by-the-release";
-                String leased = "{\"work_id\": \"" + name + "\", \"work_type\": \"t\", \"heartbeat_seconds\": 600}";
-                await().atMost(AgentCluster.PATIENCE)
-                        .until(() -> ask(client, "POST", "/work", leased).status() == 201);
-                fill(client, name);
-                String before = content(client);
-                if (next.equals(released)) {
-                    assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
-                    // The release opens a snapshot of everything at this voter, and replays the log at the others.
-                    ask(new StateClient(voters.getLast()), "POST", "/raft/snapshot", "")
-                            .expect(200);
-                }
-                for (AgentProcess voter : voters) {
-                    voter.stop();
-                    voter.use(next).start();
-                    awaitFollowing(cluster, voter);
-                    assertThat(content(client))
-                            .as("%s, after %s", name, voter.nodeId())
-                            .isEqualTo(before);
-                }
-            }
+            // The way back is open until the last voter is upgraded.
+            List<AgentProcess> allButOne = voters.subList(0, 2);
+            fill(client, "by-the-release");
+            replace(cluster, allButOne, AgentProcess.jar());
+            fill(client, "by-this-one");
+            assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
+            // The release opens a snapshot of everything at this voter, and replays the log at the other.
+            ask(new StateClient(allButOne.getLast()), "POST", "/raft/snapshot", "")
+                    .expect(200);
+            replace(cluster, allButOne, released);
             restoreAmongOlderVoters(cluster, voters);
+
+            replace(cluster, voters.subList(1, 3), AgentProcess.jar());
+        }
+    }
+
+    private static void replace(AgentCluster cluster, List<AgentProcess> voters, Path jar) {
+        StateClient client = new StateClient(cluster.agents().getFirst());
+        String before = content(client);
+        for (AgentProcess voter : voters) {
+            voter.stop();
+            voter.use(jar).start();
+            awaitFollowing(cluster, voter);
+            assertThat(content(client)).as("%s with %s", voter.nodeId(), jar).isEqualTo(before);
         }
     }
 
@@ -82,6 +83,9 @@ class UpgradeIT {
 
     /** Keys, work, jobs and locks, some of them in a snapshot and some behind it. */
     private static void fill(StateClient client, String name) {
+        String leased = "{\"work_id\": \"" + name + "\", \"work_type\": \"t\", \"heartbeat_seconds\": 600}";
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() -> ask(client, "POST", "/work", leased).status() == 201);
         for (int round = 0; round < ROUNDS; round++) {
             if (round == ROUNDS / 2) {
                 ask(client, "POST", "/raft/snapshot", "").expect(200);
