@@ -1,0 +1,137 @@
+"""The measurements of bench/store. Each prints rows of its table."""
+
+import base64
+import http.client
+import json
+import os
+import random
+import signal
+import statistics
+import sys
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+TYPE = "job"
+
+
+class Agent:
+    def __init__(self, address: str) -> None:
+        self._connection = http.client.HTTPConnection(address, timeout=30)
+
+    def ask(self, method: str, path: str, body: object = None) -> Any:
+        """Repeats the request until it succeeds."""
+        headers = {"Authorization": f"Bearer {os.environ['RINGRIFT_CLUSTER_AUTH_TOKEN']}"}
+        data = None if body is None else json.dumps(body).encode()
+        until, text = time.monotonic() + 60, b""
+        while time.monotonic() < until:
+            with suppress(OSError, http.client.HTTPException):
+                self._connection.request(method, path, data, headers)
+                answer = self._connection.getresponse()
+                text = answer.read()
+                if answer.status < 300:
+                    return json.loads(text)
+            self._connection.close()
+            time.sleep(0.005)
+        raise SystemExit(f"{method} {path} keeps failing: {text!r}")
+
+    def work(self, count: int, size: int) -> int:
+        items = self.ask("POST", "/work/claim", {"node_id": "w", "work_types": [TYPE], "max": count})["items"]
+        reports = [
+            {"work_id": item["work_id"], "node_id": "w", "attempt": item["attempt"], "result": result(size)}
+            for item in items
+        ]
+        if reports:
+            self.ask("POST", "/work-bulk/complete", reports)
+        return len(reports)
+
+    def epoch(self) -> int:
+        return int(self.ask("GET", "/leader")["epoch"])
+
+
+def result(size: int) -> str:
+    return base64.b64encode(random.randbytes(size * 3 // 4)).decode()
+
+
+def show(store: str, what: str, value: str) -> None:
+    print(f"| {store} | {what} | {value} |", flush=True)
+
+
+def timed(action: Callable[[], object]) -> float:
+    began = time.perf_counter()
+    action()
+    return (time.perf_counter() - began) * 1000
+
+
+def spread(times: list[float]) -> str:
+    return f"{statistics.median(times):.2f} / {statistics.quantiles(times, n=100)[98]:.1f} / {max(times):.0f}"
+
+
+def fill(store: str, agent: Agent, first: str, end: str, size: str) -> None:
+    began, epoch = time.monotonic(), agent.epoch()
+    for start in range(int(first), int(end), 500):
+        numbers = range(start, min(start + 500, int(end)))
+        agent.ask("POST", "/work?if_exists=skip", [{"work_id": f"{TYPE}-{n}", "work_type": TYPE} for n in numbers])
+        while agent.work(max(1, min(32, 900_000 // int(size))), int(size)):
+            pass
+    rate = (int(end) - int(first)) / (time.monotonic() - began)
+    show(store, "jobs a second while it fills; elections", f"{rate:.0f}; {(agent.epoch() - epoch) // 2}")
+
+
+def reads(store: str, agent: Agent) -> None:
+    kept = agent.ask("GET", f"/work/stats?type={TYPE}")["completed"]
+    newest = int(agent.ask("GET", "/work?order=newest&limit=1&brief=true")["items"][0]["work_id"].split("-")[1])
+    show(store, "items kept", str(kept))
+    paths: dict[str, Callable[[], str]] = {
+        "one item": lambda: f"/work/{TYPE}-{newest - random.randrange(kept)}",
+        "a page of 100": lambda: f"/work?limit=100&after={TYPE}-{newest - random.randrange(kept)}",
+        "the page's newest 100": lambda: "/work?order=newest&brief=true&limit=100",
+        "the failed items, of which there are none": lambda: "/work?status=failed",
+        "counts by type": lambda: "/work/stats?by=type",
+        "counts of a prefix": lambda: f"/work/stats?prefix={TYPE}-",
+    }
+    for what, path in paths.items():
+        times = [timed(lambda: agent.ask("GET", path())) for _ in range(200)]  # noqa: B023
+        show(store, f"ms for {what}: p50 / p99 / max", spread(times))
+
+
+def writes(store: str, agent: Agent, size: str) -> None:
+    def put() -> None:
+        agent.ask("PUT", "/kv/key", {"value": 1})
+
+    def job() -> None:
+        item = agent.ask("POST", "/work", [{"work_type": TYPE}])["items"][0]
+        agent.work(1, int(size))
+        agent.ask("GET", f"/work/{item['work_id']}")
+
+    # So many jobs fill the log several times, so the times include snapshots.
+    epoch = agent.epoch()
+    times = [(timed(put), timed(job)) for _ in range(5000)]
+    show(store, "ms for a key's write: p50 / p99 / max", spread([pair[0] for pair in times]))
+    show(store, "ms for a single job: p50 / p99 / max", spread([pair[1] for pair in times]))
+    show(store, "elections meanwhile", str((agent.epoch() - epoch) // 2))
+
+
+def failover(store: str, agent: Agent, pid: str) -> None:
+    for _ in range(200):
+        agent.ask("PUT", "/kv/key", {"value": 1})
+    os.kill(int(pid), signal.SIGKILL)
+    show(store, "ms from a kill to a write", f"{timed(lambda: agent.ask('PUT', '/kv/key', {'value': 2})):.0f}")
+
+
+def restart(store: str, agent: Agent) -> None:
+    def wait() -> None:
+        while True:
+            status = agent.ask("GET", "/raft/status")
+            if status["role"] == "follower" and status["leader"] and status["applied_index"] == status["commit_index"]:
+                return
+            time.sleep(0.02)
+
+    show(store, "ms until it has caught up", f"{timed(wait):.0f}")
+
+
+if __name__ == "__main__":
+    MEASURES: list[Callable[..., None]] = [fill, reads, writes, failover, restart]
+    name, label, address, *rest = sys.argv[1:]
+    {measure.__name__: measure for measure in MEASURES}[name](label, Agent(address), *rest)
