@@ -2,6 +2,7 @@ package io.ringrift.agent.backup;
 
 import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.state.backup.BackupContent;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -92,11 +93,29 @@ final class BackupStore {
         return DurableFiles.createDirectories(directory).resolve(UUID.randomUUID() + PARTIAL);
     }
 
+    /** Tells a failure of the claim from one of the download. */
     static void write(InputStream content, Path partial) throws IOException {
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            content.transferTo(Channels.newOutputStream(file));
+            unchecked(content).transferTo(Channels.newOutputStream(file));
             file.force(true);
+        } catch (UncheckedIOException download) {
+            throw download.getCause();
+        } catch (IOException claim) {
+            throw new IOException(
+                    "the claim did not take the backup (" + claim + "). The older backups are kept. If it is full,"
+                            + " enlarge it or delete files from it: it needs room for one backup more than"
+                            + " spec.backup.keep",
+                    claim);
         }
+    }
+
+    private static InputStream unchecked(InputStream in) {
+        return new FilterInputStream(in) {
+            @Override
+            public int read(byte[] bytes, int from, int length) {
+                return BackupStore.read(in, bytes, from, length);
+            }
+        };
     }
 
     /**

@@ -93,8 +93,8 @@ final class ClusterClient {
         } catch (IOException e) {
             throw new IOException(
                     url + " did not accept all " + length + " bytes (" + e
-                            + "). If this repeats, the agents may need more memory: raise"
-                            + " spec.agent.resources.limits.memory",
+                            + "). If this repeats, the agents may need more memory or larger volumes: raise"
+                            + " spec.agent.resources.limits.memory or spec.storage.size",
                     e);
         }
         answer(request).close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.agent.state.ReplicatedState;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -56,6 +57,16 @@ class BackupStoreTest {
 
         store.newPartial(Instant.now().plusSeconds(7_200));
         assertThat(partial).doesNotExist();
+    }
+
+    @Test
+    void aBrokenDownloadIsNotBlamedOnTheClaim() throws IOException {
+        InputStream broken = InputStream.nullInputStream();
+        broken.close();
+
+        assertThatThrownBy(() -> BackupStore.write(broken, store.newPartial(Instant.now())))
+                .isInstanceOf(IOException.class)
+                .hasMessage("Stream closed");
     }
 
     @Test

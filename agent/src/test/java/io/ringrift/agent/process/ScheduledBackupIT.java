@@ -3,6 +3,7 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.LoopbackRange;
+import io.ringrift.agent.ratis.SmallDisk;
 import io.ringrift.agent.security.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,6 +92,30 @@ class ScheduledBackupIT {
                     .contains("SSLHandshakeException", " does not answer (", " [code=unreachable]");
             assertThat(jobs.run(0, "restore", url, "--ca-file=" + tls.resolve("ca.crt")))
                     .contains("started empty");
+        }
+    }
+
+    @Test
+    @Tag("root")
+    void aFullClaimIsReportedAndLosesNoOlderBackup() throws Exception {
+        try (BackupJobs jobs = new BackupJobs(root, Map.of());
+                SmallDisk claim = SmallDisk.mount(jobs.volume(), 1)) {
+            jobs.start();
+            jobs.run(0, "restore");
+            jobs.send("PUT", "/kv/a", "{\"value\": 1}").expect(200);
+            jobs.run(0, "save", "--keep=1");
+            Path other = claim.fill(0);
+            List<Path> before = backups(jobs);
+
+            Path report = root.resolve("termination-log");
+            jobs.run(1, "save", "--keep=1", "--report=" + report);
+            assertThat(report).content().contains("No space left on device", "The older backups are kept");
+            assertThat(backups(jobs)).isEqualTo(before);
+
+            jobs.loseDisk();
+            assertThat(jobs.run(0, "restore")).contains("Restored demo/");
+            Files.delete(other);
+            assertThat(jobs.run(0, "save", "--keep=1")).contains("Saved demo/");
         }
     }
 

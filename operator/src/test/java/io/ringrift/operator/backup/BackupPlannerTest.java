@@ -131,6 +131,16 @@ class BackupPlannerTest {
     }
 
     @Test
+    void aFullClaimIsReportedBesideTheLastSuccess() {
+        run("good", 60, COMPLETE, exited(0, "Saved a."));
+        run("failed", 1, FAILED, exited(1, "the claim did not take the backup"));
+
+        assertThat(planner().report().reason()).isEqualTo("BackupFailed");
+        assertThat(planner().report().message()).contains("the claim did not take the backup");
+        assertThat(planner().status().lastSuccess()).isNotNull();
+    }
+
+    @Test
     void newSettingsAreTriedAtOnceAndOnlyOnce() {
         assertThat(planner().jobToCreate()).contains(DesiredBackupJobs.trialJob(model, NOW));
         run("trial", 1, RUNNING, "{phase: Pending}");
