@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { describeProgress, formatRate, hashOf, selectionOf, terminalText } from "../src/work/model.js";
-import { describeSweep, formatBytes, largestHolder, listed, stateOf } from "../src/work/sweep-model.js";
+import { collectCommand, describeSweep, formatBytes, largestHolder, listed, stateOf } from "../src/work/sweep-model.js";
 import { until, withAgents } from "./agents.js";
 import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
 import { logIn, useWhileItChanges } from "./work-changes.js";
@@ -55,6 +55,11 @@ test("a sweep says what it waits for", () => {
   assert.deepEqual(stateOf(sweep({ behind: true })), { text: "waiting for its collector", bad: false });
   assert.deepEqual(stateOf(sweep({ behind: true, reading: false })), { text: "blocked: results are not being collected", bad: true });
   assert.deepEqual(stateOf(sweep({ pending: 0, running: 0, reading: false })), { text: "3,600 not submitted", bad: true });
+});
+
+test("the command that collects a sweep appends to a file", () => {
+  assert.equal(collectCommand("lr"), "ringrift work results --sweep lr --collect >> lr.jsonl");
+  assert.equal(collectCommand("a/b c"), "ringrift work results --sweep 'a/b c' --collect >> 'a_b c.jsonl'");
 });
 
 test("an old sweep that holds the room stays in the list", () => {

@@ -10,7 +10,7 @@ import socket
 import subprocess
 import time
 import urllib.request
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, TypeVar
@@ -133,8 +133,12 @@ class Cluster:
         name: str = "n",
         stage: int = 4,
         voters: int | None = None,
+        settings: Mapping[str, str] | None = None,
     ) -> None:
-        """:param other_jars: what the last of them run instead"""
+        """
+        :param other_jars: what the last of them run instead
+        :param settings: further variables of their environment
+        """
         jars = [JAR] * (size - len(other_jars)) + list(other_jars)
         nodes = [f"{name}-{i}" for i in range(size)]
         ports = [free_ports(3) for _ in nodes]
@@ -144,6 +148,7 @@ class Cluster:
             "RINGRIFT_RAFT_PROFILE": profile,
             "RAFT_VOTERS": ",".join(nodes[:voters]),
             "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN,
+            **(settings or {}),
         }
         self.agents = [
             Agent(node, directory, own, shared, jar) for node, own, jar in zip(nodes, ports, jars, strict=True)

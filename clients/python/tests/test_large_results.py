@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import http.client
 import json
-from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 import ringrift
-from ringrift.transport import Transport
 
 from .agents import TOKEN, Cluster, until
-from .programs import Programs, working
+from .programs import Programs
 
 SIZE = 900_000
 SLOTS = 128
@@ -28,31 +25,6 @@ def job(work):
     all_running.wait()
     return [work.config["index"], "x" * {SIZE}]
 """
-
-
-def test_a_result_without_room_waits_at_its_worker(
-    client: ringrift.Client, work_type: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    sent: Counter[str] = Counter()
-    attempt = Transport._attempt
-
-    async def counted(transport: Transport, method: str, target: str, *rest: Any) -> Any:
-        sent[target.rpartition("/")[2]] += 1
-        return await attempt(transport, method, target, *rest)
-
-    monkeypatch.setattr(Transport, "_attempt", counted)
-    client.worker(work_type)(lambda work: "x" * SIZE)
-    ids = [f"{work_type}-{number}" for number in range(32)]
-    items = [{"work_id": work_id, "work_type": work_type, "hold_seconds": 600} for work_id in ids]
-    client.request("POST", "/work", body=items)
-
-    with working(client, at_once=len(ids)):
-        until("many refusals", lambda: sent["room"] > sent["complete"] + 30)
-        for work_id in ids:
-            assert len(client.work.wait(work_id, 60).result) == SIZE
-            client.work.delete(work_id)
-
-    assert sent["complete"] < 1.5 * len(ids)
 
 
 @pytest.fixture

@@ -34,7 +34,8 @@ def job(work):
 @pytest.fixture
 def voters(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
     monkeypatch.setenv("_JAVA_OPTIONS", "-Xmx128m")  # The heap of an agent with the default memory limit.
-    with Cluster(tmp_path, 3, profile="throttled").running() as running:
+    without_volumes = {"RINGRIFT_STATE_STORAGE": "ephemeral"}  # Finished work then has only as much room.
+    with Cluster(tmp_path, 3, profile="throttled", settings=without_volumes).running() as running:
         monkeypatch.setenv("RINGRIFT_URL", running.urls)
         monkeypatch.setenv("RINGRIFT_CLUSTER_AUTH_TOKEN", TOKEN)
         monkeypatch.setenv("RINGRIFT_NODE_ID", "outside")

@@ -1,7 +1,8 @@
-"""The client at agents of the last release, as during an upgrade."""
+"""The client at agents of the last release, and that release's clients at this agent, as during an upgrade."""
 
 from __future__ import annotations
 
+import shutil
 import threading
 from pathlib import Path
 
@@ -10,12 +11,33 @@ import pytest
 import ringrift
 
 from .agents import RELEASED_JAR, TOKEN, Cluster, until
-from .programs import working
+from .programs import Programs, java_command, working
 
 pytestmark = pytest.mark.agents
+needs_release = pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+
+# Clients send a result of this size in another way than a small one.
+LARGE = 200_000
+JAVA_PROGRAM = """
+import io.ringrift.client.*;
+
+void main() {
+    RingRift client = RingRift.fromEnvironment();
+    WorkQueue queue = client.work();
+    try (Worker worker = client.worker().on("TYPE", work -> "x".repeat(LARGE)).start()) {
+        WorkItem single = queue.await(queue.submit(NewWork.of("TYPE")).id(), Duration.ofMinutes(1));
+        var sizes = queue.map("TYPE", List.of(Map.of(), Map.of())).map(result -> result.asText().length());
+        IO.println(single.result().asText().length() + " " + sizes.toList());
+    }
+}
+"""
 
 
-@pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+def released_sources() -> Path:
+    return Path(RELEASED_JAR).with_name("sources")
+
+
+@needs_release
 @pytest.mark.parametrize("size", [1, pytest.param(2, marks=pytest.mark.long)])
 def test_work_locks_and_keys_at_a_released_agent(tmp_path: Path, size: int) -> None:
     """In a cluster of two, the first agent is this version's."""
@@ -61,13 +83,29 @@ def test_work_locks_and_keys_at_a_released_agent(tmp_path: Path, size: int) -> N
         assert (after.status, after.interruptions) == ("pending", 1)
 
 
-@pytest.mark.skipif(RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
-def test_work_gets_its_default_hold_while_a_voter_is_a_released_agent(tmp_path: Path) -> None:
-    with (
-        Cluster(tmp_path, 2, [Path(RELEASED_JAR)], profile="throttled").running() as mixed,
-        ringrift.Client(mixed.agents[0].url, token=TOKEN) as client,
-    ):
-        client.worker("large")(lambda work: "x" * 2000)
-        item = client.work.submit("large")
-        with working(client):
-            assert (item.held_until_read, client.work.wait(item, 60).result) == (True, "x" * 2000)
+@needs_release
+def test_the_released_python_client_sweeps_at_this_agent(
+    environment: dict[str, str], programs: Programs, work_type: str
+) -> None:
+    released = str(released_sources() / "clients/python/src")
+    programs.worker(f"def job(work): return 'x' * {LARGE}", PYTHONPATH=released)
+    reader = programs.python(
+        f"assert ringrift.__file__.startswith({released!r})\n"
+        f"assert len(client.work.wait(client.work.submit({work_type!r})).result) == {LARGE}\n"
+        f"assert [len(text) for text in client.work.map({work_type!r}, [{{}}, {{}}])] == [{LARGE}] * 2",
+        PYTHONPATH=released,
+    )
+    assert reader.wait(60) == 0
+
+
+@needs_release
+@pytest.mark.long
+def test_the_released_java_client_sweeps_at_this_agent(
+    environment: dict[str, str], programs: Programs, work_type: str
+) -> None:
+    # Java compiles the packages beside a source file, and prefers them to those on its class path.
+    shutil.copytree(released_sources() / "clients/java/src/main/java/io", programs.directory / "io")
+    source = JAVA_PROGRAM.replace("TYPE", work_type).replace("LARGE", str(LARGE))
+    program = programs.start(*java_command(source, programs.directory))
+    assert program.wait(120) == 0
+    assert f"{LARGE} [{LARGE}, {LARGE}]" in program.output()

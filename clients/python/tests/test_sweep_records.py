@@ -180,9 +180,10 @@ def test_heartbeats_outlast_a_slow_loop_but_not_an_abandoned_one(
 
 @pytest.fixture
 def small(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, environment: dict[str, str]) -> Iterator[ringrift.Client]:
-    """A cluster of its own with the default memory, because these tests fill it."""
+    """A cluster of its own with the default memory and no volume, because these tests fill it."""
     monkeypatch.setenv("_JAVA_OPTIONS", "-Xmx128m")
-    with Cluster(tmp_path, 1).running() as running, ringrift.Client(running.urls, token=TOKEN) as client:
+    agents = Cluster(tmp_path, 1, settings={"RINGRIFT_STATE_STORAGE": "ephemeral"})
+    with agents.running() as running, ringrift.Client(running.urls, token=TOKEN) as client:
         monkeypatch.setenv("RINGRIFT_URL", running.urls)
         yield client
 

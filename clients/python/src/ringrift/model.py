@@ -123,7 +123,7 @@ class WorkItem:
     :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
     :ivar sweep: the name of its sweep, in which it has a `number`
     :ivar submission: tells it from other items with its id; only the worker that claims it gets this
-    :ivar held_until_read: whether the cluster keeps its result until somebody reads it
+    :ivar held_until_read: an agent of 0.11.0 holds its result; False for all newer items
     """
 
     work_id: str
@@ -301,6 +301,7 @@ class WorkType:
 
     :ivar claimable: pending items that wait for no time and no other work
     :ivar oldest_seconds: the longest that one of these has been pending
+    :ivar waiting_for_room: pending items that do not start until held results are collected or released
     :ivar limit: how many items may be held at once in the cluster; None: any number
     """
 
@@ -315,3 +316,4 @@ class WorkType:
     oldest_seconds: float = 0
     limit: int | None = None
     paused: bool = False
+    waiting_for_room: int = 0

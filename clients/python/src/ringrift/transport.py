@@ -163,7 +163,6 @@ class Transport:
         epoch: int | None = None,
         timeout: float | None = 30.0,
         answer_within: float = ANSWER_SECONDS,
-        ask_room: tuple[str, str] | None = None,
         headers: Mapping[str, str] | None = None,
     ) -> Any:
         """The answer's JSON, after as many attempts as it takes.
@@ -172,7 +171,6 @@ class Transport:
         :param key: the Idempotency-Key under which a change is made once; "": repeating it does no harm
         :param timeout: seconds for which to go on trying; None: for ever
         :param answer_within: seconds that one attempt may take, beside what the request says itself that it waits
-        :param ask_room: the path and the node id with which to ask, before a large body is sent, whether it has room
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
         """
@@ -199,12 +197,8 @@ class Transport:
         while True:
             began = clock()
             left = math.inf if until is None else max(0.05, until - clock())
-            is_sent = False
             try:
                 async with self._large_turn() if size > _LARGE_BYTES and until is None else nullcontext():
-                    if size > _LARGE_BYTES and ask_room is not None:
-                        await self._require_room(*ask_room, size)
-                    is_sent = True
                     answer = await self._attempt(method, target, headers, data, min(wait + answer_within, left))
             except LimitExceeded as full:
                 # If only the memory for keys is full, it goes without one.
@@ -231,7 +225,7 @@ class Transport:
                 ):
                     tell_worker(error)
                     raise
-                is_wasted = is_sent and size > _LARGE_BYTES and isinstance(error, ApiError)
+                is_wasted = size > _LARGE_BYTES and isinstance(error, ApiError)
                 refused_sends += is_wasted
                 pause = (
                     _pause(0.25, refused_sends, _LONGEST_LARGE_PAUSE)
@@ -257,14 +251,6 @@ class Transport:
 
     def _large_turn(self) -> asyncio.Semaphore:
         return self._large_bodies.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(_LARGE_AT_ONCE))
-
-    async def _require_room(self, path: str, node_id: str, size: int) -> None:
-        """Raises only what passes. After any other refusal, the answer to the body itself decides."""
-        try:
-            await self._attempt("POST", path, {}, encode({"node_id": node_id, "bytes": size}), ANSWER_SECONDS)
-        except ApiError as error:
-            if isinstance(error, _TRANSIENT) or is_from_proxy(error):
-                raise
 
     async def stream(self, path: str, headers: Mapping[str, str], silence: float) -> aiohttp.ClientResponse:
         """An answer without end; to be closed by whoever asked.

@@ -57,9 +57,9 @@ class WorkQueue:
     ) -> Generator[Any, None, None]:
         """Runs one work item for each config, and yields the results in the order of the configs.
 
-        Items are submitted while you iterate. If nothing arrives, a warning says why. The cluster keeps each result for up to
-        three days until your loop has taken it, and holds the sweep back if such results fill their share of its
-        memory. The loop outlasts outages.
+        Items are submitted while you iterate. If nothing arrives, a warning says why. The cluster holds each result for up
+        to three days until your loop has taken it, and the sweep waits if such results fill their room. The loop
+        outlasts outages.
 
         :param configs: dicts, from an iterator of any length
         :param name: the items get the ids NAME-1, NAME-2 and so on. Another call with this name and the same configs
@@ -105,8 +105,7 @@ class WorkQueue:
 
         Only here is the `result` of a failed or cancelled item None, so test its `status`.
 
-        `as_completed(items)` waits for items or ids that were submitted before. It releases the results that
-        your loop has passed, and raises `NotFound` if an item is gone.
+        `as_completed(items)` waits for items or ids that were submitted before. It raises `NotFound` if an item is gone.
         """
         if isinstance(work_type, str):
             sweep = new_sweep(work_type, configs, name, window, progress, options)
@@ -136,7 +135,7 @@ class WorkQueue:
             leave()
 
     def get(self, work_id: WorkId) -> WorkItem:
-        """Returns an item as it is now, with the `history` of its attempts. This releases a result that was held until read.
+        """Returns an item as it is now, with the `history` of its attempts.
 
         :raises NotFound: there is none. If it may have been forgotten, the message says so, and `details["reason"]` is
             "forgotten"
@@ -162,8 +161,6 @@ class WorkQueue:
 
     def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
         """Waits until an item is completed, has failed for good or was cancelled. It outlasts outages.
-
-        Like `get`, it releases the result.
 
         :param timeout: None waits as long as it takes
         :return: the item as it is then, or when the time is over; `is_over` tells which. Its `result` raises unless it
@@ -211,15 +208,16 @@ class WorkQueue:
     def results(self, sweep: str, *, collect: bool = False) -> Iterator[WorkItem]:
         """Yields the ended items of a sweep that was submitted before, in the order of their numbers.
 
-        If the sweep waits for its results to be read, this follows it to its end.
+        Without `collect`, this changes nothing, so a sweep that waits for room goes on waiting.
 
-        :param collect: wait for all items, yield them as they end, and release the holds of those that your loop has passed
+        :param collect: wait for all items, yield them as they end, and release those that your loop has passed,
+            after which they may be forgotten
         :raises ResultsMissing: after the last item, if these were not all
         """
         return self._work.each(lambda it: it.results(sweep, collect=collect))
 
     def release(self, sweep: str) -> BulkResult:
-        """Ends the holds of a sweep's results, so that the cluster may forget them if it needs the room."""
+        """Ends the holds of a sweep's results, after which they may be forgotten if the room is needed."""
         return self._work.call(lambda it: it.release(sweep))
 
     def cancel(self, work_id: WorkId) -> WorkItem:

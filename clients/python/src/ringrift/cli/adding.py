@@ -20,7 +20,8 @@ from ..model import WorkItem, read
 from ..names import unknown_type
 from ..sweep.feed import read_each
 from ..sweep.progress import ProgressLine
-from ..sweep.reading import peek
+from ..sweep.reading import read_item
+from ..sweep.records import collect_command
 from ..sweep.submitter import Document, Submitter, refuse_other_work
 from ..sweep.sweep_submitter import SweepSubmitter
 from ..sweep.window import DEFAULT_WINDOW, Window, new_name
@@ -66,12 +67,12 @@ def add_to(actions: Any) -> None:
     holding.add_argument(
         "--hold",
         action="store_true",
-        help="keep every item of a sweep until `work results --collect`, and run forgotten ones again",
+        help="hold every item of a sweep, also one without a result, until `work results --collect`, and run forgotten ones again",
     )
     holding.add_argument(
         "--no-hold",
         action="store_true",
-        help="nobody will read the results, so the cluster may forget them instead of waiting for a reader",
+        help="nobody will collect the sweep, so its results may be forgotten when the room is needed",
     )
     add.add_argument("--dry-run", action="store_true", help="print the configs as they were read, and submit nothing")
     _add_item_options(add.add_argument_group("each item"))
@@ -275,8 +276,9 @@ async def _add_many(client: AsyncClient, parsed: Arguments, name: str, items: _S
             log.warning("Only the first %d of %d items were added. %s to add the rest.", progress.done, count, again)
     submitter.announce()
     if is_terminal(sys.stderr):
-        follow = "collect them: ringrift work results --collect" if parsed.hold else "follow them: ringrift work wait"
-        log.warning("To %s %s", follow, submitter.selection.options)
+        log.warning("To follow them: ringrift work wait %s", submitter.selection.options)
+        if not parsed.no_hold:
+            log.warning("To collect them: %s", collect_command(name))
 
 
 async def _add_and_wait(client: AsyncClient, parsed: Arguments, name: str, items: _Source, count: int) -> int:
@@ -293,7 +295,9 @@ async def _whole_items(client: AsyncClient, answers: list[Document]) -> list[Any
 
     async def whole(answer: Document) -> Any:
         with suppress(RingRiftError):
-            return read(WorkItem, answer) if "work_type" in answer else await peek(client.request, answer["work_id"])
+            return (
+                read(WorkItem, answer) if "work_type" in answer else await read_item(client.request, answer["work_id"])
+            )
         return answer
 
     return await read_each(whole, answers)
@@ -303,6 +307,6 @@ async def _warn_of_new_type(client: AsyncClient, work_id: str, suggestion: str |
     """A worker that waits for the type has claimed the item by now."""
     if suggestion is not None:
         with suppress(RingRiftError):
-            item = await peek(client.request, work_id)
+            item = await read_item(client.request, work_id)
             if item.pending_reason == "no_worker" or (suggestion and item.status == "pending"):
                 log.warning("No worker has taken the type %r yet.%s", item.work_type, suggestion)

@@ -5,21 +5,24 @@ from __future__ import annotations
 from typing import Any
 
 from ..aio import AsyncClient
+from ..errors import RingRiftError
+from ..model import WorkType, read
 from ..terminal import duration
 from ..transport import segment
 from .commands import REFUSED, Arguments, add_command, asks, print_answer, shows
-from .tables import fields, table
+from .tables import fields, size, table
+
+_QUEUE_SECONDS = 2.0
 
 
 def add_to(commands: Any) -> None:
-    status = asks("GET", lambda _: "/status", _status)
     members = asks("GET", lambda _: "/members", _members)
     why = asks("GET", lambda it: f"/members/{segment(it.node)}/why", _why)
     cordoning = shows(
         lambda client, it: client.cordon(it.node, reason=it.reason, ttl=it.ttl, if_idle=it.if_idle), _node
     )
     uncordon = shows(lambda client, it: client.uncordon(it.node), _node)
-    add_command(commands, "status", "Show the agent's status, the leader and the consensus mode", status)
+    add_command(commands, "status", "Show the agent's status, the leader, and work that waits for room", _status)
     add_command(commands, "members", "List the members and their health", members)
     add_command(commands, "leader", "Show the leader; exit with 1 if there is none", _leader)
     add_command(commands, "why", "Explain a member's health", why).add_argument("node")
@@ -42,10 +45,31 @@ def _node(node: dict[str, Any]) -> str:
     return f"{node['node_id']} is {'cordoned' if node['cordoned'] else 'not cordoned'}, and holds {held}"
 
 
-def _status(status: dict[str, Any]) -> str:
+async def _status(client: AsyncClient, parsed: Arguments) -> int:
+    status = await client.request("GET", "/status", timeout=parsed.timeout)
+    has_queue = status["swim_raft"]["consensus_mode"] != "bully"
+    waiting = await _waiting_for_room(client) if has_queue and not parsed.json else None
+    print_answer(status, parsed, lambda it: _status_fields(it, waiting))
+    return 0
+
+
+async def _waiting_for_room(client: AsyncClient) -> str | None:
+    """The status is needed most in an outage, so this takes old counts and gives up soon."""
+    query = {"by": "type", "consistency": "stale"}
+    try:
+        types = (await client.request("GET", "/work/stats", query=query, timeout=_QUEUE_SECONDS))["types"]
+    except RingRiftError:
+        return "unknown, because the queue cannot be read"
+    counts = [(read(WorkType, types[name]).waiting_for_room, name) for name in sorted(types)]
+    listed = ", ".join(f"{count:,} of the type {name}" for count, name in counts if count)
+    return f"{listed} wait for room. To see why: ringrift work list --status pending" if listed else None
+
+
+def _status_fields(status: dict[str, Any], waiting: str | None) -> str:
     modes = status["swim_raft"]
     raft = modes["raft"]
     alive = 1 + sum(peer["state"] == "ALIVE" for peer in status["peers"])
+    finished = (status.get("replicated_state") or {}).get("finished")
     return fields(
         {
             "node": status["node_id"],
@@ -60,6 +84,9 @@ def _status(status: dict[str, Any]) -> str:
             "consensus": modes["consensus_mode"],
             "raft": f"{raft.get('role')}, voters {', '.join(raft.get('voters', []))}" if raft["available"] else "off",
             "fallback": ", ".join(name for name, of in status["fallback"].items() if of["active"]) or "none",
+            "finished": finished
+            and f"{finished['items']:,} work items, {size(finished['bytes'])} of {size(finished['limit_bytes'])}",
+            "waiting": waiting,
         }
     )
 

@@ -8,10 +8,9 @@ from collections.abc import Sequence
 from typing import Any, get_args
 
 from ..aio import AsyncClient
-from ..model import WorkItem, WorkStatus, read
+from ..model import WorkItem, WorkStatus
 from ..sweep.bulk import change_chosen
-from ..sweep.in_order import by_number
-from ..sweep.reading import release_read
+from ..sweep.reading import by_number
 from ..terminal import escaped
 from ..transport import segment
 from . import adding, logs, results, sweeps, waiting
@@ -20,7 +19,9 @@ from .items import item_fields, item_table
 from .selection import Selection, add_filters, add_selection
 from .tables import fields, table
 
-_TYPE_COLUMNS = "work_type pending claimable claimed running completed failed cancelled limit paused".split()  # noqa: SIM905
+_TYPE_COLUMNS = (  # noqa: SIM905
+    "work_type pending claimable waiting_for_room claimed running completed failed cancelled limit paused"
+).split()
 _PAST_TENSE = {"cancel": "cancelled", "retry": "retried", "delete": "deleted"}
 
 log = logging.getLogger("ringrift")
@@ -33,7 +34,8 @@ def add_to(commands: Any) -> None:
     listed = add_command(actions, "list", "List work items, and why they are pending", shows(_list, item_table))
     listed.add_argument("--node", help="only items claimed by this node")
     add_filters(listed)
-    add_command(actions, "get", "Show a work item and its attempts", _get).add_argument("id")
+    getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
+    add_command(actions, "get", "Show a work item and its attempts", getting).add_argument("id")
     logs.add_to(actions)
     waiting.add_to(actions)
     selecting = [results.add_to(actions), *_add_changes(actions)]
@@ -43,15 +45,6 @@ def add_to(commands: Any) -> None:
         action.add_argument("--status", choices=get_args(WorkStatus), help="only the items with this status")
     sweeps.add_to(actions)
     _add_type_actions(actions)
-
-
-async def _get(client: AsyncClient, parsed: Arguments) -> int:
-    answer = await client.request("GET", f"/work/{segment(parsed.id)}", timeout=parsed.timeout)
-    print_answer(answer, parsed, item_fields)
-    # Without --json, a person looks at the item, and its reader is still to come.
-    if parsed.json:
-        await release_read(client.request, [read(WorkItem, answer)])
-    return 0
 
 
 def _add_changes(actions: Any) -> list[argparse.ArgumentParser]:
@@ -123,4 +116,12 @@ async def _list(client: AsyncClient, parsed: Arguments) -> list[WorkItem]:
 
 
 def _type_table(types: Sequence[Any]) -> str:
-    return table([{**vars(counts), "paused": "yes" if counts.paused else None} for counts in types], _TYPE_COLUMNS)
+    rows = [
+        {
+            **vars(counts),
+            "paused": "yes" if counts.paused else None,
+            "waiting_for_room": counts.waiting_for_room or None,
+        }
+        for counts in types
+    ]
+    return table(rows, _TYPE_COLUMNS)

@@ -15,8 +15,9 @@ from ..model import SweepRecord, WorkItem
 from ..running import Running
 from ..sweep.filters import WorkFilter
 from ..sweep.progress import ProgressLine
-from ..sweep.reading import peek, release_read
-from ..sweep.results import collected_results, kept_results
+from ..sweep.reading import read_item
+from ..sweep.results import collected_results, kept_results, left_out
+from ..terminal import escaped
 from .commands import REFUSED, Arguments, add_command
 from .result_file import output_is_file, resume_output
 from .selection import Selection
@@ -33,8 +34,8 @@ def add_to(actions: Any) -> argparse.ArgumentParser:
     results.add_argument(
         "--collect",
         action="store_true",
-        help="wait for all items, and release held results once they are written; with >> FILE, skip those in the file; "
-        "status 1 unless all are completed",
+        help="wait for all items, and release each once it is written, after which it may be forgotten; "
+        "with >> FILE, skip those in the file; status 1 unless all are completed",
     )
     results.set_defaults(status_if_cut_short=CUT_SHORT)
     return results
@@ -50,11 +51,12 @@ async def _results(client: AsyncClient, parsed: Arguments) -> int:
         async for ended in kept_results(client.request, chosen.filter, parsed.status):
             _write(ended)
         return 0
-    items = [item for one in chosen.ids if parsed.status in (None, (item := await peek(client.request, one)).status)]
+    items = [
+        item for one in chosen.ids if parsed.status in (None, (item := await read_item(client.request, one)).status)
+    ]
     _write([item for item in items if item.is_over])
-    await release_read(client.request, items)
-    if unfinished := sum(not item.is_over for item in items):
-        log.warning("%d items have not ended yet, and are left out.", unfinished)
+    if unfinished := [item for item in items if not item.is_over]:
+        log.warning("%s", escaped(left_out(unfinished)))
     return REFUSED if unfinished else 0
 
 

@@ -11,7 +11,7 @@ from ..sweep.bulk import change_chosen
 from ..sweep.filters import WorkFilter
 from .commands import Arguments, add_command, shows
 from .selection import add_filters
-from .tables import fields, table
+from .tables import fields, size, table
 
 _COLUMNS = (  # noqa: SIM905
     "sweep work_type ended pending in_progress failed cancelled forgotten deleted held bytes pinned state"
@@ -19,7 +19,7 @@ _COLUMNS = (  # noqa: SIM905
 
 
 def add_to(actions: Any) -> None:
-    listing = add_command(actions, "sweeps", "List sweeps with their progress and memory use", shows(_list, _table))
+    listing = add_command(actions, "sweeps", "List sweeps with their progress and size", shows(_list, _table))
     listing.epilog = (
         "IN_PROGRESS items are claimed or running. HELD results wait for a collector. "
         "PINNED bytes cannot be forgotten: unfinished items and held results."
@@ -28,9 +28,7 @@ def add_to(actions: Any) -> None:
     counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
     add_filters(add_command(actions, "stats", "Count items by status", counting))
     releasing = shows(_release, lambda it: f"{it.changed} released")
-    release = add_command(
-        actions, "release", "Allow the cluster to discard held results if it needs the memory", releasing
-    )
+    release = add_command(actions, "release", "End the holds of results, after which they may be forgotten", releasing)
     selection = release.add_mutually_exclusive_group(required=True)
     selection.add_argument("--sweep", metavar="NAME", help="those of this sweep, also the ones to come")
     selection.add_argument("--type", help="those of all items of this type that exist now")
@@ -59,8 +57,8 @@ def _row(record: SweepRecord) -> dict[str, Any]:
         "work_type": record.work_type,
         "ended": f"{record.completed + record.failed + record.cancelled}/{total}",
         "forgotten": sum(record.forgotten.values()) or None,
-        "bytes": _size(record.bytes),
-        "pinned": _size(record.pinned_bytes),
+        "bytes": size(record.bytes) if record.bytes else None,
+        "pinned": size(record.pinned_bytes) if record.pinned_bytes else None,
         "state": _state(record),
     }
 
@@ -73,9 +71,3 @@ def _state(record: SweepRecord) -> str:
     if record.pending or record.running:
         return "in progress" if record.running else "waiting"
     return "submitted in part"
-
-
-def _size(count: int) -> str | None:
-    if count >= 2**20:
-        return f"{count / 2**20:.1f} MiB"
-    return f"{-(-count // 1024)} KiB" if count else None

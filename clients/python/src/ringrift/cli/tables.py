@@ -77,3 +77,8 @@ def _cell(value: Any) -> str:
 def _padded(cell: str, columns: int) -> str:
     cell = shortened(cell, columns)
     return cell + " " * (columns - width(cell))
+
+
+def size(count: int) -> str:
+    """A number of bytes."""
+    return f"{count / 2**20:.1f} MiB" if count >= 2**20 else f"{-(-count // 1024)} KiB"

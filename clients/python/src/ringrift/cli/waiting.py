@@ -123,7 +123,7 @@ async def _follow_ids(
     client: AsyncClient, ids: Sequence[str], outcomes: Outcomes, progress: ProgressLine, until: float
 ) -> None:
     progress.total = outcomes.unfinished = len(ids)
-    async for news in follow(client.request, ids, _COUNT_SECONDS, reads=outcomes.prints_results):
+    async for news in follow(client.request, ids, _COUNT_SECONDS):
         progress.clear()
         for item in news.ended:
             outcomes.add(item)

@@ -45,9 +45,9 @@ class Repeater:
 
 
 class Heartbeat(Repeater):
-    """Tells the cluster that somebody collects these sweeps, so that a result without room waits at its worker.
+    """Tells the cluster that somebody collects these sweeps.
 
-    It pauses if the collector has shown no sign of life for long, since those results keep their slots taken.
+    It pauses if the collector has shown no sign of life for long, so that an abandoned loop does not hide a blocked sweep.
     """
 
     def __init__(self, request: Request, names: Callable[[], Collection[str]]) -> None:

@@ -14,7 +14,8 @@ from .bulk import change_many
 from .feed import Feed
 from .filters import WorkFilter
 from .progress import ProgressLine
-from .reading import NO_ROOM, release_read
+from .reading import NO_ROOM
+from .records import how_to_make_room
 from .stalls import StallReporter
 
 _COUNT_SECONDS = 1
@@ -27,7 +28,7 @@ class FilterFollower:
     """Yields the items that end, until none is left, the time is over, or a sweep waits for a collector.
 
     :param collects: acknowledge items once the caller has asked for the next ones, so it has to store them first
-    :param brief: leave out the results. Otherwise they count as read, which ends their default holds
+    :param brief: leave out the results
     :ivar records: of the selected sweeps, from before the last items were read
     :ivar unfinished: how many items had not ended then
     :ivar missed: the feed cannot rule out that items were forgotten unseen
@@ -43,16 +44,11 @@ class FilterFollower:
         self._chosen = chosen
         self._progress = progress
         self._collects = collects
-        # It is known only after the first items whether reading makes room.
-        self._makes_room = not brief
-        self._brief = brief
-        self._has_released = False
         self._feed = Feed(request, chosen, brief)
         self._heartbeat = Heartbeat(request, lambda: [record.name for record in self.covered if not record.is_over])
         self._stalls = StallReporter(request, progress)
         self._seen: set[str] = set()
         self._submitted = 0
-        self._waiting_at_workers = 0
         self._grew_at = time.monotonic()
 
     @property
@@ -61,8 +57,7 @@ class FilterFollower:
 
     @property
     def needs_collector(self) -> bool:
-        waiting = sum(one.pending for one in self._unread()) + self._waiting_at_workers
-        return not (self._collects or self._makes_room) and 0 < self.unfinished <= waiting
+        return 0 < self.unfinished <= sum(one.pending for one in self._unread())
 
     async def run(self, until: float = math.inf) -> AsyncGenerator[list[WorkItem], None]:
         self.records = await self._chosen.check(self._request)
@@ -79,7 +74,6 @@ class FilterFollower:
                     yield ended
                 if is_last:
                     return
-                self._makes_room = self._has_released
                 self._explain_room()
                 self._stalls.show_error(self.records)
                 await self._stalls.explain(self._chosen)
@@ -89,26 +83,17 @@ class FilterFollower:
             self._progress.clear()
 
     def _unread(self) -> list[SweepRecord]:
-        return [one for one in self.covered if one.behind and not one.reading]
+        """The sweeps that wait for room, and whose results nobody collects."""
+        return [] if self._collects else [one for one in self.covered if one.behind and not one.reading]
 
     def _explain_room(self) -> None:
         for one in self._unread():
-            if not (self._collects or self._makes_room):
-                options = WorkFilter(sweep=one.name).options
-                self._stalls.say_once(
-                    NO_ROOM,
-                    f"The sweep {one.name!r} waits for room until its results are read. Read them (ringrift work "
-                    f"results --collect {options}), or give them up (ringrift work release {options}).",
-                )
+            self._stalls.say_once(NO_ROOM, f"The sweep {one.name!r} waits for room. {how_to_make_room(one.name)}")
 
     async def _count(self, timeout: float | None) -> None:
         counts = await self._chosen.counts(self._request, timeout)
         by_records = sum(one.pending + one.running for one in self.covered)
         self.unfinished = max(by_records, counts["pending"] + counts["claimed"] + counts["running"])
-        self._waiting_at_workers = 0
-        if any(one.running for one in self._unread()):
-            async for item in self._chosen.items(self._request, status="running", brief="true"):
-                self._waiting_at_workers += item.pending_reason == NO_ROOM
         absent = sum((one.size or one.submitted) - one.kept for one in self.covered)
         self._progress.total = max(counts["total"] + absent, self._progress.total or 0)
         submitted = sum(one.submitted for one in self.covered)
@@ -138,9 +123,6 @@ class FilterFollower:
                 yield news.ended
                 self._count_ended(news.ended)
                 stored += (item.work_id for item in news.ended)
-                if not (self._collects or self._brief) and any(item.held_until_read for item in news.ended):
-                    self._has_released = True
-                    await release_read(self._request, news.ended)
             self._heartbeat.note_alive()
             self._progress.draw()
             if not news.more:

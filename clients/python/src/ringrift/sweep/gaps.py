@@ -13,6 +13,7 @@ from ..model import ENDED, SweepRecord, WorkItem
 from ..transport import Request, segment
 from .feed import READS_AT_ONCE
 from .filters import WorkFilter
+from .records import how_to_make_room
 
 _RANGES_SHOWN = 12
 _NUMBERED = re.compile(r"(.*-)(0|[1-9][0-9]{0,14})", re.DOTALL)
@@ -65,7 +66,7 @@ class GapFinder:
         if unfinished := kept - read:
             gap = f"has {_items(len(unfinished))} not finished: {_as_ranges(_runs(unfinished))}."
             if record.behind:
-                gap += f" Its held results fill its memory share. To continue: ringrift work results {whole.options} --collect"
+                gap += f" It waits for room. {how_to_make_room(record.name)}"
             gaps.append(gap)
         known = {
             number for number in (kept | read if self._has_results else kept) if number <= (record.highest_number or 0)

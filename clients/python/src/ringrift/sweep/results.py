@@ -8,48 +8,38 @@ from contextlib import aclosing
 from ..errors import NotFound, ResultsMissing
 from ..model import ENDED, WorkItem
 from ..names import check_type
-from ..transport import Request, warn_once
+from ..transport import Request
 from .filters import WorkFilter
 from .following import FilterFollower
 from .gaps import GapFinder
-from .in_order import by_number, read_in_order, waits_for_reader
 from .progress import ProgressLine
-from .reading import release_read
+from .reading import NO_ROOM, by_number
 
 
 async def kept_results(
     request: Request, chosen: WorkFilter, status: str | None = None
 ) -> AsyncGenerator[list[WorkItem], None]:
-    """Yields what has ended by now, in the order of the numbers.
-
-    If the rest waits until these are read, it follows the rest too. Otherwise it releases default holds only when
-    everything has ended, so that a look at unfinished work loses nothing.
-    """
+    """Yields what has ended by now, in the order of the numbers."""
     records = await chosen.check(request)
     # Gaps in a sweep can only be told from all its items.
     items = [item async for item in chosen.items(request, status=None if records else status)]
     needed = [one for one in ENDED if status in (None, one)]
     finder = GapFinder(request, chosen, has_results=True, needed=needed)
-    if status is None and waits_for_reader(items, records):
-        warn_once(f"The work with {chosen} waits for its results to be read, so they are read to its end.")
-        async with aclosing(read_in_order(request, chosen, items)) as batches:
-            async for ended in batches:
-                yield ended
-                for item in ended:
-                    finder.add(item)
-        await _conclude(request, chosen, await finder.find(await chosen.records(request, None)), is_empty=False)
-        return
     ended = sorted((item for item in items if item.is_over), key=by_number)
-    yield (wanted := [item for item in ended if status in (None, item.status)])
-    if len(ended) == len(items):
-        await release_read(request, wanted)
+    yield [item for item in ended if status in (None, item.status)]
     for item in ended:
         finder.add(item)
     gaps = await finder.find(records)
     covered = {record.name for record in records if chosen.covers(record)}
-    if unfinished := sum(not item.is_over and item.sweep not in covered for item in items):
-        gaps.append(f"{unfinished:,} items have not ended yet, and are left out.")
+    if unfinished := [item for item in items if not item.is_over and item.sweep not in covered]:
+        gaps.append(left_out(unfinished))
     await _conclude(request, chosen, gaps, is_empty=not items and not status)
+
+
+def left_out(unfinished: Sequence[WorkItem]) -> str:
+    """Says that these items are not among the results, and why if waiting alone would not end them."""
+    reasons = (f" {item.work_id}: {item.pending_message}." for item in unfinished if item.pending_reason == NO_ROOM)
+    return f"{len(unfinished):,} items have not ended yet, and are left out.{next(reasons, '')}"
 
 
 async def collected_results(

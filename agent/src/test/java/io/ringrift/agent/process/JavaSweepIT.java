@@ -16,13 +16,13 @@ import io.ringrift.client.WorkQueue;
 import io.ringrift.client.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,6 +82,8 @@ class JavaSweepIT {
         environment.put("RAFT_VOTERS", "n-0");
         // A full state needs the image's heap, which is larger than that of other tests.
         environment.put("_JAVA_OPTIONS", "-Xmx128m");
+        // Without a volume, finished work has only 24 MiB of room.
+        environment.put("RINGRIFT_STATE_STORAGE", "ephemeral");
         return new AgentCluster(directory, size, environment);
     }
 
@@ -129,25 +131,42 @@ class JavaSweepIT {
     }
 
     @Test
-    void singleResultsBeyondTheMemoryWaitUntilTheyAreRead() {
-        List<WorkItem> items = queue.submit(configs(80, 400_000).stream()
-                .map(config -> NewWork.of("unread").config(config))
-                .toList());
-        try (Worker _ = echo(client, "unread")) {
-            await().atMost(AgentCluster.PATIENCE)
-                    .until(() -> queue.get(items.getLast().id()).pendingReason().equals(Optional.of("uncollected")));
+    void onlyASweepWithALateReaderWaitsAndUnreadResultsAreForgotten() {
+        try (Worker _ = echo(client, "late");
+                Stream<JsonNode> stream = queue.sweep("late").name("late").map(configs(30, 900_000))) {
+            Iterator<JsonNode> results = stream.iterator();
+            results.next();
+            await().atMost(AgentCluster.PATIENCE).until(() -> status("late").isBehind());
+            assertThat(queue.await("late-30", Duration.ZERO).pendingReason()).contains("uncollected");
+            awaitLog("late-30");
+            assertThat(queue.await("late-2", Duration.ZERO).isOver()).isTrue();
 
-            assertThat(queue.await(items.getLast().id(), AgentCluster.PATIENCE).isOver())
-                    .isTrue();
-            assertThat(items.subList(0, 79))
-                    .map(item -> queue.await(item.id(), AgentCluster.PATIENCE)
-                            .resultAs(String.class)
-                            .strip())
-                    .isEqualTo(IntStream.rangeClosed(1, 79)
-                            .mapToObj(Integer::toString)
-                            .toList());
+            List<WorkItem> unread = queue.submit(configs(10, 900_000).stream()
+                    .map(config -> NewWork.of("late").config(config))
+                    .toList());
+            assertThat(queue.await(unread.getLast().id(), AgentCluster.PATIENCE).status())
+                    .isEqualTo("completed");
+            assertThatExceptionOfType(ApiException.class)
+                    .isThrownBy(() -> queue.get(unread.getFirst().id()))
+                    .matches(gone -> gone.details().path("reason").asText().equals("forgotten"));
+
+            assertThat(results)
+                    .toIterable()
+                    .map(result -> Integer.valueOf(result.asText().strip()))
+                    .isEqualTo(IntStream.rangeClosed(2, 30).boxed().toList());
         }
-        queue.list(Map.of("type", "unread")).toList().forEach(item -> queue.delete(item.id()));
+        assertThat(ran).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aSweepCanOptOutOfItsHolds() {
+        Sweep sweep = queue.sweep("unheld").name("unheld").options(work -> work.hold(false));
+        try (Worker _ = echo(client, "unheld");
+                Stream<JsonNode> results = sweep.map(configs(2, 0))) {
+            results.iterator().next();
+            assertThat(queue.await("unheld-2", AgentCluster.PATIENCE).isOver()).isTrue();
+            assertThat(status("unheld").held()).isZero();
+        }
     }
 
     @Test

@@ -46,17 +46,12 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
 
     /** A change that is made once, however often it has to be asked for. */
     JsonNode change(String method, String target, Object body) {
-        return change(method, target, body, Map.of());
-    }
-
-    JsonNode change(String method, String target, Object body, Map<String, String> headers) {
         return send(
                 method,
                 target,
                 Optional.ofNullable(body),
                 Optional.of(UUID.randomUUID().toString()),
-                Duration.ZERO,
-                headers);
+                Duration.ZERO);
     }
 
     /** A change that may be made twice without harm. The agents need not remember it. */
@@ -74,37 +69,8 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
         send("DELETE", target, Optional.empty(), Optional.empty(), Duration.ZERO);
     }
 
-    /** Repeats like {@link #repeat}. If it is large, it first asks at {@code roomTarget} whether the body has room. */
-    JsonNode repeatIfRoom(String target, JsonNode body, String roomTarget) {
-        Transport.Room room =
-                new Transport.Room(roomTarget, body.path("node_id").asText());
-        return transport.send(
-                new Transport.Call(
-                        "POST",
-                        target,
-                        Optional.of(Json.write(body)),
-                        Optional.empty(),
-                        epoch,
-                        Duration.ZERO,
-                        patience,
-                        Map.of()),
-                Optional.of(room));
-    }
-
     private JsonNode send(String method, String target, Optional<Object> body, Optional<String> key, Duration wait) {
-        return send(method, target, body, key, wait, Map.of());
-    }
-
-    private JsonNode send(
-            String method,
-            String target,
-            Optional<Object> body,
-            Optional<String> key,
-            Duration wait,
-            Map<String, String> headers) {
-        return transport.send(
-                new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience, headers),
-                Optional.empty());
+        return transport.send(new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience));
     }
 
     /** Every item of a list that comes in pages; one is asked for when those before it are used up. */

@@ -14,10 +14,10 @@ import java.util.stream.StreamSupport;
 /**
  * Runs one work item for each of many configs, and streams the results.
  *
- * <p>Items are submitted while the stream is consumed. The cluster keeps each result for up to three days until the
+ * <p>Items are submitted while the stream is consumed. The cluster holds each result for up to three days until the
  * stream has delivered it, and the stream outlasts outages. Close the stream if you may not read it to its end: an
- * open one counts as a reader for ten more minutes, during which results without room keep their workers' slots. Each
- * setter returns the same object, which is not safe for use by several threads.
+ * open one counts as a collector for ten more minutes. Each setter
+ * returns the same object, which is not safe for use by several threads.
  */
 public final class Sweep {
     /** An id has at most 128 characters, and ends in a hyphen and a number. */

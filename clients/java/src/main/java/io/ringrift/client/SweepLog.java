@@ -107,11 +107,11 @@ final class SweepLog {
     void leaves(boolean isRunning) {
         warn(
                 "leaves",
-                "The %s results of %s are held. Use this name again to continue, or: %s%s",
+                "The %s results of %s are held. Use this name again to continue, or release them, after which they may be forgotten: %s%s",
                 isRunning ? "submitted items keep running, and the" : "unread",
                 name,
-                isRunning ? requests.command("cancel") + "; " : "",
-                requests.command("release"));
+                requests.command("release"),
+                isRunning ? ". To cancel the rest: " + requests.command("cancel") : "");
     }
 
     private void attemptFailed(String id, String error) {

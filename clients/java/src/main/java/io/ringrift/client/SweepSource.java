@@ -76,7 +76,7 @@ final class SweepSource implements Iterator<SweepSource.Item> {
                 name + "-" + count,
                 count,
                 config,
-                fields.put("hold_seconds", HOLD.toSeconds()),
+                fields.has("hold_seconds") ? fields : fields.put("hold_seconds", HOLD.toSeconds()),
                 digest.add(EqualConfigs.canonical(config)),
                 bytesDigest.add(config));
     }

@@ -57,7 +57,7 @@ public final class WorkSelection {
         return change("delete");
     }
 
-    /** Ends the holds on their results. They stay as ordinary finished work, and are forgotten if the space is needed. */
+    /** Ends the holds on their results. They stay as ordinary finished work, and may be forgotten if the room is needed. */
     public long release() {
         return change("acknowledge");
     }

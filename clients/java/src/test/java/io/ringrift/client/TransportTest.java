@@ -49,26 +49,6 @@ class TransportTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"503, OVERLOADED, 4", "404, NOT_FOUND, 1"})
-    void aLargeResultIsSentOnceWhenItHasRoom(int status, String code, int questions) throws IOException {
-        AtomicInteger claims = new AtomicInteger();
-        AtomicInteger asks = new AtomicInteger();
-        try (StubAgent agent = new StubAgent(asked -> switch (asked.target()) {
-                    case "/work/claim" -> claims.incrementAndGet() == 1 ? CLAIMED : StubAgent.silence();
-                    case "/work/w/room" -> asks.incrementAndGet() < 4 ? Answer.refused(status, code) : Answer.ok("{}");
-                    default -> Answer.ok(ITEM);
-                });
-                Worker worker = client(agent)
-                        .build()
-                        .worker()
-                        .on("t", work -> "x".repeat(200_000))
-                        .start()) {
-            await().atMost(PATIENCE).until(() -> count(agent, "/work/w/complete") == 1);
-            assertThat(asks).hasValue(questions);
-        }
-    }
-
     @Test
     void aLeaderTaskWarnsOfAnOutageButNotOfEachRequest() throws IOException {
         try (Logged logged = new Logged();
