@@ -4439,7 +4439,7 @@ spec:
                     properties:
                       completed:
                         description: "Retention of completed and cancelled items,\
-                          \ from 1s to 365d. Default: 24h."
+                          \ from 1s to 365d. Default: 3d."
                         maxLength: 24
                         type: "string"
                         x-kubernetes-validations:

@@ -186,7 +186,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "The replicated state of %s is nearly full." $cluster | quote }}
-            description: {{ printf "Keys, locks, unfinished work and unacknowledged results use {{ $value | humanizePercentage }} of the state size limit of %s. At the limit, new ones are rejected with HTTP 507." $cluster | quote }}
+            description: {{ printf "Keys, locks and unfinished work use {{ $value | humanizePercentage }} of the state size limit of %s. At the limit, new ones are rejected with HTTP 507." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "the-replicated-state-is-nearly-full") }}
         - alert: RingRiftMembershipFallback
           expr: |-
@@ -280,6 +280,22 @@ spec:
             summary: {{ printf "Work of type {{ $labels.type }} is waiting too long in %s." $cluster | quote }}
             description: {{ printf "A {{ $labels.type }} item in %s has waited for {{ $value | humanizeDuration }}. Details: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status pending" $cluster $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "work-waits") }}
+        - alert: RingRiftWorkWaitsForRoom
+          # If fewer items wait than before, their results are being collected, however slowly.
+          expr: |-
+            label_replace(
+              max by (namespace, job, type) (ringrift_work_waiting_for_room) > 0
+                unless max by (namespace, job, type) (ringrift_work_waiting_for_room)
+                  < max by (namespace, job, type) (ringrift_work_waiting_for_room offset 5m),
+              "name", "$1", "job", ".+/(.+)")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "Work of type {{ $labels.type }} waits for room in %s." $cluster | quote }}
+            description: {{ printf "{{ $value }} {{ $labels.type }} items in %s do not start, because held results fill their room. Details: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status pending" $cluster $cluster | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "work-waits-for-room") }}
         - alert: RingRiftPoolStuck
           # A pool that gains ready pods is growing, however slowly its nodes come.
           expr: |-

@@ -24,6 +24,24 @@ type OutsideWorker struct {
 	HeardSecondsAgo *float64 `json:"heard_seconds_ago"`
 }
 
+// WorkStats is an agent's /work/stats?by=type.
+type WorkStats struct {
+	Types map[string]struct {
+		WaitingForRoom int `json:"waiting_for_room"`
+	} `json:"types"`
+}
+
+// WaitingForRoom counts the items that do not start until held results are collected, for the types that have any.
+func (s WorkStats) WaitingForRoom() map[string]int {
+	waiting := map[string]int{}
+	for name, counts := range s.Types {
+		if counts.WaitingForRoom > 0 {
+			waiting[name] = counts.WaitingForRoom
+		}
+	}
+	return waiting
+}
+
 // Cordon keeps new work away from a node. Cordons of different owners are independent.
 type Cordon struct {
 	Owner  string `json:"owner"`

@@ -135,12 +135,22 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 		seen.Peers = peers(ctx, agent)
 		if r.HasQueue() {
 			err = readWork(ctx, agent, &seen)
+			seen.WaitingForRoom = waitingForRoom(ctx, agent)
 		}
 	}
 	if err != nil && r.HasQueue() {
 		seen.WorkUnknown = explainCordon(err).Error()
 	}
 	return seen, nil
+}
+
+// waitingForRoom is nil if the agent does not answer, which readWork reports.
+func waitingForRoom(ctx context.Context, agent *kube.Agent) map[string]int {
+	var stats cluster.WorkStats
+	if agent.Read(ctx, "/work/stats?by=type&consistency=stale", &stats) != nil {
+		return nil
+	}
+	return stats.WaitingForRoom()
 }
 
 // states is what an agent holds of the members; nil if it does not answer: the counts are in the resource.

@@ -139,6 +139,17 @@ func TestStatusShowsWorkAndCordons(t *testing.T) {
 	}
 }
 
+func TestWorkThatWaitsForRoomNeedsAttention(t *testing.T) {
+	var stats cluster.WorkStats
+	if err := json.Unmarshal([]byte(`{"types": {"train": {"waiting_for_room": 7}, "mail": {"pending": 3}}}`), &stats); err != nil {
+		t.Fatal(err)
+	}
+	seen := Snapshot{Resource: resource(t, resting), Now: now, WaitingForRoom: stats.WaitingForRoom()}
+	if got := Status(seen, text.Screen{}); !strings.Contains(got, "so work items wait: 7 of the type train. To see why") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestATerminalThatIsTooLowGetsTheTop(t *testing.T) {
 	seen := Snapshot{Resource: resource(t, resting), Now: now}
 	compare(t, Status(seen, text.Screen{Width: 80, Height: 5}), `

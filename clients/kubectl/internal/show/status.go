@@ -27,7 +27,9 @@ type Snapshot struct {
 	WorkUnknown string
 	// Pending counts the work items that wait.
 	Pending int
-	Now     time.Time
+	// WaitingForRoom counts, by type, those that wait until held results are collected.
+	WaitingForRoom map[string]int
+	Now            time.Time
 }
 
 // Summary is a cluster in brief; its JSON is what -o json prints.
@@ -106,6 +108,7 @@ func Summarize(seen Snapshot) Summary {
 	summary.OutsideWorkers = outside
 	summary.Pools, summary.OtherWorkers = pools(seen.Pools, otherWorkers(inside, summary.Members))
 	summary.Attention = append(summary.Attention, poolAttention(seen.Pools)...)
+	summary.Attention = append(summary.Attention, roomAttention(seen.WaitingForRoom)...)
 	return summary
 }
 

@@ -2,6 +2,8 @@ package show
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -101,4 +103,18 @@ func workerRows(workers []OtherWorker, most int, now time.Time) []text.Node {
 		rows = append(rows, []text.Span{{Text: worker.Name}, {Text: worker.describe(now)}})
 	}
 	return text.Columns(rows)
+}
+
+// roomAttention counts work that waits for room as a risk only, because all other work runs.
+func roomAttention(waiting map[string]int) []Attention {
+	if len(waiting) == 0 {
+		return nil
+	}
+	var counts []string
+	for _, name := range slices.Sorted(maps.Keys(waiting)) {
+		counts = append(counts, fmt.Sprintf("%d of the type %s", waiting[name], name))
+	}
+	message := "Held results fill their room, so work items wait: " + strings.Join(counts, ", ") +
+		". To see why: ringrift work list --status pending"
+	return []Attention{{Risk: true, Type: "WorkWaitsForRoom", Reason: "Uncollected", Message: message}}
 }

@@ -209,6 +209,23 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftWorkWaiting", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="typo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftWorkWaiting", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="old"}', value: 1}
 
+  - name: a sweep that nobody collects, one with a slow collector, and one that waits briefly
+    interval: 1m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x120'}
+      - {series: 'ringrift_work_waiting_for_room{namespace="games", job="games/demo", pod="demo-0", type="unread"}', values: '500x120'}
+      - {series: 'ringrift_work_waiting_for_room{namespace="games", job="games/demo", pod="demo-1", type="unread"}', values: '500x120'}
+      - {series: 'ringrift_work_waiting_for_room{namespace="games", job="games/demo", pod="demo-0", type="slow"}', values: '500-1x120'}
+      - {series: 'ringrift_work_waiting_for_room{namespace="games", job="games/demo", pod="demo-0", type="brief"}', values: '500x10 0x110'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 14m
+        exp_samples: []
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 30m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftWorkWaitsForRoom", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="unread"}', value: 1}
+
   - name: a pool that lacks pods, one that is degraded, one that grows, and one at rest
     interval: 1m
     input_series:

@@ -12,7 +12,7 @@ import java.util.Optional;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record KeepSpec(
-        @JsonPropertyDescription("Retention of completed and cancelled items, from 1s to 365d. Default: 24h.")
+        @JsonPropertyDescription("Retention of completed and cancelled items, from 1s to 365d. Default: 3d.")
         @Size(max = 24) @ValidationRule(value = Rules.KEEP, message = KeepSpec.ALLOWED)
         String completed,
 
