@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The operator, installed by Helm 4 as the README says: the release ringrift in the namespace ringrift-system. */
+/** The operator, installed by Helm 4 with the README's command: the release ringrift in the namespace ringrift-system. */
 final class Release implements AutoCloseable {
 
     static final String NAME = "ringrift";
@@ -29,7 +29,7 @@ final class Release implements AutoCloseable {
                     "there is a namespace " + NAMESPACE
                             + " already on the cluster that KUBECONFIG names: these tests install, upgrade and remove the operator");
         }
-        install();
+        new Readme(kubernetes).installOperator();
     }
 
     /** The chart or install.yaml, as users download them. */
@@ -41,11 +41,6 @@ final class Release implements AutoCloseable {
     /** The reference of one of our images, from the registry that RINGRIFT_REGISTRY names where it is set. */
     static String image(String name) {
         return REGISTRY.isEmpty() ? "ringrift/" + name + ":" + VERSION : REGISTRY + "/ringrift/" + name + ":" + VERSION;
-    }
-
-    /** Installs the operator and waits until it is ready; each setting as for {@code --set}. */
-    void install(String... settings) {
-        helm("install", chart, "--create-namespace", settings);
     }
 
     /** Upgrades the operator with what it was installed with and these settings, and waits until the new one is ready. */

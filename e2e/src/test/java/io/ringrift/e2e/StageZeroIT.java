@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** What the README promises: install by Helm, apply the sample, lose the leader, take the tour. */
+/** What the README promises: install by Helm, apply its manifest, lose the leader, take the tour, raise the stage. */
 @OnKubernetes
 @Order(-1)
 class StageZeroIT {
@@ -23,7 +23,7 @@ class StageZeroIT {
     private static RingRift demo;
 
     @BeforeAll
-    static void applyTheSample(Kubernetes kubernetes, Release release) {
+    static void applyTheReadmesManifest(Kubernetes kubernetes, Release release) {
         controlPlane = kubernetes.clusterName() + "-node-1";
         if (kubernetes.faults().isPresent()) {
             // As on kind, no pod runs on the API server's node.
@@ -34,8 +34,7 @@ class StageZeroIT {
             }
         }
         demo = new RingRift(kubernetes, "default", "demo");
-        demo.kubectl("apply", "-f", Tools.project("samples/demo.yaml").toString())
-                .ok();
+        new Readme(kubernetes).createCluster();
         demo.awaitReady();
     }
 
@@ -178,6 +177,8 @@ class StageZeroIT {
     @Order(7)
     void theTourMeasuresEverythingAlthoughTheApiServerCannotReachTheAgents(Kubernetes kubernetes) {
         kubernetes.assumeFaults();
+        // The tour is made for the short timeouts of samples/demo.yaml.
+        demo.patch("{membership: {http: {pollInterval: 3s, suspectAfter: 9s, failedAfter: 15s}}}");
         demo.kubectl("annotate", "rrc/demo", "ringrift.io/installed-by=make-demo")
                 .ok();
         demo.awaitReadyWith(5);
@@ -211,6 +212,20 @@ class StageZeroIT {
                         "from stage 4 to stage 0",
                         "the leader was interrupted",
                         "the same 5 pod uids");
+    }
+
+    @Test
+    @Order(8)
+    void theReadmesEditRaisesTheStageAndRestartsNoPod(Kubernetes kubernetes) {
+        var readme = new Readme(kubernetes);
+        // The tour has removed the manifest's rollout.verify.
+        readme.createCluster();
+        Map<String, String> lives = demo.lives();
+
+        readme.raiseStage();
+
+        assertThat(demo.column("STAGE")).isEqualTo("4");
+        assertThat(demo.lives()).isEqualTo(lives);
     }
 
     private static void awaitLeaderServiceBehind(String pod) {
