@@ -59,7 +59,7 @@ function factsOf(sweep) {
     { name: "Space", text: `${formatBytes(sweep.bytes)}, of which ${formatBytes(sweep.pinned_bytes)} cannot be forgotten yet` },
     { name: "Held results", text: held > 0 ? formatCount(held) : "" },
     { name: "To collect", text: isUnread ? collectCommand(name) : "", draw: "command" },
-    { name: "To release, which gives them up", text: isUnread ? commandFor("release", name) : "", draw: "command" },
+    { name: "To release, after which they may be forgotten", text: isUnread ? commandFor("release", name) : "", draw: "command" },
     { name: "Forgotten", text: forgotten > 0 ? `${formatCount(forgotten)} ended items are no longer kept, and are missing from the tables below` : "" },
     { name: "Failed attempts", text: sweep.failed_attempts > 0 ? formatCount(sweep.failed_attempts) : "" },
     { name: "Last error", text: lastError ? `${lastError.work_id}: ${firstLine(lastError.error)}` : "", href: hashOf({ sweep: name, id: lastError?.work_id ?? "" }) },
