@@ -29,7 +29,7 @@ final class ClusterClient {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     /** Longer than an agent takes for a restore. */
-    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(6);
+    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(21);
 
     private static final int MAX_ERROR_BYTES = 2_000;
     private static final Pattern GROUP = Pattern.compile("[0-9]+-[0-9a-f]+");
