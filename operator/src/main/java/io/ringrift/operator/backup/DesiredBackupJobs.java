@@ -46,8 +46,8 @@ public final class DesiredBackupJobs {
 
     private static final int MAX_CRON_JOB_NAME = 52;
 
-    /** A Job that cannot start must end, or no later one would run. */
-    private static final long DEADLINE_SECONDS = 900;
+    /** A Job that cannot start must end, or no later one would run. An agent may take 20 minutes for a restore. */
+    private static final long DEADLINE_SECONDS = 1_500;
 
     private static final String MOUNTS = "/mnt/";
     private static final String BACKUPS = "backups";
