@@ -1,6 +1,7 @@
 """A service that never reads, a sweep that is read late, and a lock. The test's keys tell it how far the faults are."""
 
 import base64
+import logging
 import os
 import random
 import threading
@@ -11,6 +12,7 @@ from pathlib import Path
 import ringrift
 
 JOBS, SWEEP = 50_000, 2_000
+logging.basicConfig(level=logging.WARNING)
 client = ringrift.Client()
 ran = set()
 lock_gaps = [0.0]
