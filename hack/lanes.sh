@@ -38,7 +38,7 @@ pods-oldest      alone  jars kube helm prometheus
 '
 QUICK_LANES='lint-page unit python-unit smoke operator-smoke plugin'
 CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit unit-slow python-unit plugin'
-LONG_LANES='pods-oldest'
+LONG_LANES='spring-boot python-versions search operator-oldest pods-oldest'
 
 # Kubernetes' programs, which live for minutes here, collect their garbage less often: a fifth of the API server's processor time.
 export GOGC=${GOGC:-400}

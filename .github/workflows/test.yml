@@ -20,12 +20,14 @@ jobs:
         lanes:
           - quick
           - lint-java lint-shell lint-python lint-go simulations chart page
-          - agents search releases faults
-          - unit-slow spring-boot python python-versions released-clients
-          - operator operator-oldest
+          - agents releases faults
+          - unit-slow python released-clients
+          - operator
           - pods
+          - spring-boot python-versions search operator-oldest
           - pods-oldest
         exclude:
+          - lanes: ${{ !inputs.target && 'spring-boot python-versions search operator-oldest' || '' }}
           - lanes: ${{ !inputs.target && 'pods-oldest' || '' }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.target && 300 || 90 }}

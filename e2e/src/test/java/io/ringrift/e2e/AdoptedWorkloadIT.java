@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A StatefulSet that somebody else owns gets the agent when its owner agrees, and is as before when the resource is gone. */
+@Tag("long")
 @OnKubernetes
 @Order(4)
 class AdoptedWorkloadIT {
@@ -80,7 +81,6 @@ class AdoptedWorkloadIT {
     }
 
     @Test
-    @Tag("long")
     @Order(3)
     void changesToTheVotersThatAreLeftWhenTheOwnerScalesIn() {
         cluster.walkTo(3);

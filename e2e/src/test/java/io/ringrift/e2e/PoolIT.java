@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pool of GPU workers goes from 0 to 4 to 0 pods, and no fault costs one of its items, which have one attempt. */
+@Tag("long")
 @OnKubernetes
 @Order(4)
 class PoolIT {
@@ -94,7 +95,6 @@ class PoolIT {
         eventually("no pods").until(cluster::poolPods, List::isEmpty);
     }
 
-    @Tag("long")
     @Test
     void followsTheQueueWhileOperatorAndLeaderAreKilledAndTheStageGoesDownAndUp() {
         assertThat(cluster.poolPods()).isEmpty();

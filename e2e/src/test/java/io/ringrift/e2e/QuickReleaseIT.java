@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new template with {@code maxUnavailable} at stage 4. {@link ReleaseBench} measures how long that takes. */
+@Tag("long")
 @OnKubernetes
 @Order(2)
 class QuickReleaseIT {

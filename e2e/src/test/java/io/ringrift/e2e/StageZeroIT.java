@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the README promises: install by Helm, apply its manifest, lose the leader, take the tour, raise the stage. */
@@ -175,6 +176,7 @@ class StageZeroIT {
 
     @Test
     @Order(7)
+    @Tag("long")
     void theTourMeasuresEverythingAlthoughTheApiServerCannotReachTheAgents(Kubernetes kubernetes) {
         kubernetes.assumeFaults();
         // The tour is made for the short timeouts of samples/demo.yaml.

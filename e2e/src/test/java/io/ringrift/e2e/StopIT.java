@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster is scaled to zero and back, with its stage, keys and Secrets. */
+@Tag("long")
 @OnKubernetes
 @Order(5)
 class StopIT {
@@ -41,7 +42,6 @@ class StopIT {
     }
 
     @Test
-    @Tag("long")
     void aStateWithoutVolumesIsGivenUpOrGetsVolumes(Kubernetes kubernetes, Release release) {
         try (RingRift ring = RingRift.of(
                 kubernetes, "stop-blocked", "ring", SPEC.formatted("stage: 3, replicas: 0, ephemeralState: true"))) {

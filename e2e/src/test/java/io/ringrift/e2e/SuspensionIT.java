@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The way back under work, on three members without volumes and a pool. */
+@Tag("long")
 @OnKubernetes
 @Order(4)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -101,7 +102,6 @@ class SuspensionIT {
         assertThat(fleet.events("WorkInterrupted") + fleet.events("DataLoss")).isEmpty();
     }
 
-    @Tag("long")
     @Test
     @Order(2)
     void theShadowCarriesTheStateThroughARoll(Release release) {
@@ -129,7 +129,6 @@ class SuspensionIT {
         assertThat(cluster.condition("DataLoss").path("status").asText()).isEqualTo("False");
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void podsThatAreDeletedByHandAreReportedAsALossAtOnce() {

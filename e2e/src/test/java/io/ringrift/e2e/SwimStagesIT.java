@@ -152,6 +152,7 @@ class SwimStagesIT {
 
     @Test
     @Order(4)
+    @Tag("long")
     void noticesAKilledPodWithinSeconds() {
         var faults = kubernetes.assumeFaults();
         ring.walkTo(2);

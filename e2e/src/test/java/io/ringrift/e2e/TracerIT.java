@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Our programs run beside OpenTelemetry's Java agent, if an injector adds it in spite of the pods' opt-out. */
+@Tag("long")
 @OnKubernetes
 @Order(5)
 class TracerIT {
@@ -77,7 +78,6 @@ class TracerIT {
                 .forEach(this::awaitSuccess);
     }
 
-    @Tag("long")
     @Test
     void allProgramsWorkWithinTheirDefaultLimits(Release release) throws IOException {
         var operator =

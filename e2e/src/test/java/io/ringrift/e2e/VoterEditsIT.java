@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Edits of stage, modes, replicas and voters overlap, also with quick rolls and stops. The cluster reaches the last one
  * with every acknowledged key, and its epochs and lock tokens rise.
  */
+@Tag("long")
 @OnKubernetes
 @Order(5)
 class VoterEditsIT {
@@ -59,7 +60,6 @@ class VoterEditsIT {
     /** Nothing is stored, so nothing keeps the voters' pods at stage 2. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long")
     void removedVotersAreBroughtBackAndUnusedDisksAreNoLoss(boolean volumes, Kubernetes kubernetes, Release release) {
         Spec small = new Spec(4, 1, 1, List.of(), "");
         try (RingRift ring = RingRift.of(kubernetes, "voters-removed-" + volumes, NAME, FIRST.yaml(volumes))) {
@@ -77,7 +77,6 @@ class VoterEditsIT {
 
     /** {@code -Dringrift.voters.seed=N} is the first seed, and {@code -Dringrift.voters.walks=1} repeats only that. */
     @Test
-    @Tag("long")
     void seededWalksConvergeAndLoseNoKey(Kubernetes kubernetes, Release release) {
         long first = Long.getLong("ringrift.voters.seed", 0);
         try (ExecutorService threads = Executors.newFixedThreadPool(WALKS_AT_ONCE)) {

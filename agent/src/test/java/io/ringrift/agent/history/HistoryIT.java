@@ -32,6 +32,7 @@ class HistoryIT {
     }
 
     @Test
+    @Tag("long")
     void aReplacedLeaderWhoseClockStandsStillAnswersNoRead() throws Exception {
         run(List.of("-XX:TieredStopAtLevel=1", StaleLeaderRun.class.getName(), directory.toString()), 0);
     }
@@ -49,6 +50,7 @@ class HistoryIT {
 
     /** One shape of each client, and one round of faults. */
     @Test
+    @Tag("long")
     void programsNeverOverlapAndOneAlwaysRuns() throws Exception {
         runPrograms(0, "--shapes", "python_to_thread,command_lead,java_executor,python_subprocess");
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters lose their disks while Raft is off. Only the loss of something that was stored waits for a person. */
+@Tag("long")
 class DisksLostWhileOffIT {
     private static final String STATE_GROUP = "RINGRIFT_RAFT_STATE_GROUP";
 
@@ -49,7 +50,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     @Tag("releases")
     void releasedAgentsOnTheNewDisksFoundItToo() {
         agents.subList(0, 2).forEach(agent -> agent.use(ReleasedVersion.agentJar()));
@@ -59,7 +59,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void theUnusedLogsOfFormerVotersDoNotPreventIt() {
         keys.put("RAFT_VOTERS", "n-0");
         configure(true, "raft");
@@ -71,7 +70,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void aLogWithStateWaitsForAPersonAlthoughTheConfigurationNamesNone() {
         new StateClient(agents.getLast()).put("/kv/kept", "{\"value\":1}").expect(200);
         await().atMost(AgentCluster.PATIENCE).until(() -> raft(agents.getLast()).getBoolean("holds_state"));
@@ -91,7 +89,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void anUnusedLogWaitsForAPersonIfTheConfigurationNamesAState() {
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));
         loseDisks(2);
@@ -100,7 +97,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void tokensRiseInANewGroupAlthoughNoEpochIsSkipped() {
         long token = takeToken();
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));

@@ -94,6 +94,7 @@ class ElectionIT {
     }
 
     @Test
+    @Tag("long")
     void anAgentExitsForARestartOnlyIfItHasRunLongEnough() {
         AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
         new StateClient(leader)
@@ -105,6 +106,7 @@ class ElectionIT {
     }
 
     @Test
+    @Tag("long")
     void onlyTheLeaderOfTheNamedEpochCrashesOnRequest() {
         JsonObject first = cluster.awaitLeader();
         AgentProcess leader = cluster.agent(first.getString("leader"));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java tasks that see the stop, and sleep once more before they clean up. All have the default grace of 5 s. */
+@Tag("long")
 class LeadOvertimeIT {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -40,7 +41,6 @@ class LeadOvertimeIT {
     }
 
     @Test
-    @Tag("long")
     void afterAHandoverTheOvertimeEndsBeforeTheSuccessorStarts() {
         try (AgentCluster cluster = new AgentCluster(root, 2, Map.of()).start()) {
             AgentProcess leader = leaderOf(cluster);

@@ -45,6 +45,7 @@ class MixedVotersIT {
     }
 
     @Test
+    @Tag("long")
     void aReleasedCandidateCountsTheVoteOfAFounderWithoutEntries() throws IOException {
         try (AgentCluster cluster = start("n-0")) {
             awaitOneGroup(cluster);

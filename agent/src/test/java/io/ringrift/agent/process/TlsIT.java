@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents as processes that speak TLS to each other, Raft included. Clients speak plain HTTP on loopback, as in a pod. */
+@Tag("long")
 @ExtendWith(LoopbackRange.class)
 class TlsIT {
     /** An address of this machine that agents take for a pod's: what comes to it must speak TLS. */
@@ -104,7 +105,6 @@ class TlsIT {
         }
     }
 
-    @Tag("long")
     @Tag("releases")
     @Test
     void worksBesideReleasedAgents() {
@@ -119,7 +119,6 @@ class TlsIT {
         cluster.awaitRaft(List.of(cluster.agent("n-0"), cluster.agent("n-2")));
     }
 
-    @Tag("long")
     @Test
     @Tag("alone")
     void forwardsRenewsAndFailsOver() throws IOException {
