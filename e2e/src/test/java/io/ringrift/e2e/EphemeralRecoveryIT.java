@@ -3,7 +3,9 @@ package io.ringrift.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class EphemeralRecoveryIT {
     @Test
     void theLastLogIsRecoveredAndTheEpochRises(Kubernetes kubernetes) {
+        Faults faults = kubernetes.assumeFaults();
         try (var ring = RingRift.of(
                 kubernetes, "ephemeral-recovery", "spot", "{stage: 4, replicas: 3, ephemeralState: true}")) {
             ring.awaitReadyWith(3);
@@ -25,7 +28,11 @@ class EphemeralRecoveryIT {
                     .until(() -> ring.status().at("/replicatedState/heldSince").isTextual());
             long epoch = ring.epoch();
 
-            // Voters that end together cannot both leave the group first.
+            // Voters that get a SIGTERM would leave the group first, and no majority would be lost.
+            List<Pod> lost = ring.pods().stream()
+                    .filter(pod -> !pod.getMetadata().getName().equals(survivor))
+                    .toList();
+            lost.forEach(faults::kill);
             ring.kubectl(
                             "delete",
                             "pod",
@@ -34,6 +41,7 @@ class EphemeralRecoveryIT {
                             "--selector=ringrift.io/cluster=spot",
                             "--field-selector=metadata.name!=" + survivor)
                     .ok();
+            lost.forEach(faults::resume);
 
             eventually("the recovery")
                     .until(() ->
