@@ -11,6 +11,7 @@ SAMPLE = Path(__file__).parents[3] / "samples/adopt/scheduler.py"
 
 
 @pytest.mark.agents
+@pytest.mark.long
 def test_waits_for_its_agent_to_join_and_asks_it_to_tolerate_pauses(tmp_path: Path) -> None:
     ask_agent = runpy.run_path(str(SAMPLE))["ask_agent"]
     first, second = Cluster(tmp_path, 2, stage=0).agents

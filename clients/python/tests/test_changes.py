@@ -12,6 +12,7 @@ from .test_transport import answering
 
 
 @pytest.mark.agents
+@pytest.mark.long
 def test_changes_wait_for_the_join_and_notice_who_went_during_a_restart(tmp_path: Path) -> None:
     other, own = Cluster(tmp_path, 2, stage=0).agents
 

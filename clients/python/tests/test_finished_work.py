@@ -309,6 +309,7 @@ class TestWithLittleRoom:
             assert list(results) == ["1"]
 
 
+@pytest.mark.long
 def test_no_result_is_lost_if_a_voter_is_away_when_the_queue_is_first_used(tmp_path: Path, work_type: str) -> None:
     with voters(tmp_path, 3) as three, ringrift.Client(three.urls, token=TOKEN) as client:
         until("all voters", lambda: all(agent.get("/health/ready") for agent in three.agents))

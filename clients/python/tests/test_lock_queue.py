@@ -118,6 +118,7 @@ def metrics(url: str) -> str:
 
 
 @pytest.mark.agents
+@pytest.mark.long
 def test_a_caller_that_has_left_neither_keeps_a_lock_nor_its_turn(tmp_path: Path) -> None:
     with Cluster(tmp_path, 2, profile="throttled").running() as pair:
         leader = pair.leader()

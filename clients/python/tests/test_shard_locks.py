@@ -50,7 +50,8 @@ class Steps:
         until("settled owners", is_calm, 90)
 
 
-@pytest.mark.parametrize("is_timed", [False, pytest.param(True, marks=[pytest.mark.long, pytest.mark.alone])])
+@pytest.mark.parametrize("is_timed", [False, pytest.param(True, marks=pytest.mark.alone)])
+@pytest.mark.long
 def test_shards_resume_and_no_former_owner_works_on(programs: Programs, tmp_path: Path, is_timed: bool) -> None:
     steps = Steps(tmp_path / "steps")
     commands = {

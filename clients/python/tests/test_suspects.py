@@ -82,6 +82,7 @@ def start_worker(request: pytest.FixtureRequest, programs: Programs, work_type: 
     }[request.param]
 
 
+@pytest.mark.long
 def test_healthy_jobs_outlive_a_neighbour_that_ends_their_worker_each_time(
     client: ringrift.Client, start_worker: Callable[[], Program], work_type: str, tmp_path: Path
 ) -> None:

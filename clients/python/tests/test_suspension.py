@@ -52,9 +52,8 @@ def start_waiting(client, programs, ids):
     return command
 
 
-@pytest.mark.parametrize(
-    ("off", "awaits_lease"), [(STAGE_0, False), pytest.param(SHADOW, True, marks=pytest.mark.long)]
-)
+@pytest.mark.parametrize(("off", "awaits_lease"), [(STAGE_0, False), (SHADOW, True)])
+@pytest.mark.long
 def test_a_suspension_costs_no_attempt_result_or_output(cluster, client, programs, work_type, off, awaits_lease):
     tokens = Tokens(cluster)
     workers = [
