@@ -102,6 +102,7 @@ class ChangesByHandIT {
 
     /** Flux writes back the managed fields that it read a moment ago, without a precondition. */
     @Test
+    @Tag("long")
     void aPauseEndsAlthoughItsStatusFieldHasLostItsOwner() {
         flux("stage: 0, replicas: 1");
         cluster.run(1);

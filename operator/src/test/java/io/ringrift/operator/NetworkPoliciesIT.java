@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -85,6 +86,7 @@ class NetworkPoliciesIT {
     }
 
     @Test
+    @Tag("long")
     void anUpgradeRemovesOpenPoliciesAndTheStepsOfTheChangelogAdmitWhatIsNeeded() {
         // These policies admit what those of earlier releases did by default.
         try (var _ = RunningOperator.withChartRights(api, namespace)) {

@@ -12,10 +12,12 @@ import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A restore leaves objects without an owner, and OpenShift's admission plugin refuses to give some of them one. */
+@Tag("long")
 @ExtendWith(SharedKubeApi.class)
 class OrphanedObjectsIT {
 

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,6 +172,7 @@ class PrometheusQueriesIT {
     }
 
     @Test
+    @Tag("long")
     void theQueriesHoldAndFailARollout(KubeApi api) {
         String namespace = api.newNamespace();
         try (var _ = RunningOperator.withPrometheus(

@@ -178,6 +178,7 @@ class ReleaseHealthIT {
     }
 
     @Test
+    @Tag("long")
     void aFixOfAnAdoptedStatefulSetPassesAfterAFailedStageAndSoDoesAScaleToZero() throws IOException {
         String spec =
                 "workloadRef: {name: demo}, consensus: {voterNames: [demo-0, demo-1, demo-2]}, rollout: {soak: 0s}, "
@@ -209,6 +210,7 @@ class ReleaseHealthIT {
     }
 
     @Test
+    @Tag("long")
     void theOnlyVoterIsReplacedWhileItsStateIsEmptyAndThenFailsTheRelease() throws IOException {
         String spec = "replicas: 1, rollout: {verify: 0s}, " + transport() + ", ";
         tools.spec(spec + "stage: 4, " + template("app")).expect("is missing");

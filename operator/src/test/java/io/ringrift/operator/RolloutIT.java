@@ -282,6 +282,7 @@ class RolloutIT {
     /** As a GitOps tool does that replaces a resource; here the operator is replaced in between. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void aResourceThatIsMadeAgainGoesOnWithWhatItsNameIsKnownFor(boolean operatorSeesItGo) {
         String namespace = api.newNamespace();
         var former = new TestCluster(client, namespace, "again");

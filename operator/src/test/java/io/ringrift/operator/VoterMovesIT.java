@@ -10,9 +10,11 @@ import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All voters run on one node and return to it. Nodes belong to no namespace, so this has an API server of its own. */
+@Tag("long")
 class VoterMovesIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
