@@ -301,7 +301,7 @@ final class QueueClient {
                 .put("max_attempts", 100)
                 .put("timeout_seconds", FOREVER_SECONDS)
                 .put("heartbeat_seconds", QueueChapter.LEASE.toSeconds());
-        return batch.hold() ? options.put("hold_seconds", FOREVER_SECONDS) : options;
+        return options.put("hold_seconds", batch.hold() ? FOREVER_SECONDS : 0);
     }
 
     private static JsonObject config(Batch batch) {
