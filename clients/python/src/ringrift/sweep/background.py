@@ -47,7 +47,7 @@ class Repeater:
 class Heartbeat(Repeater):
     """Tells the cluster that somebody collects these sweeps.
 
-    It pauses if the collector has shown no sign of life for long, so that an abandoned loop does not hide a blocked sweep.
+    It pauses if the collector has been inactive for long, so that an abandoned loop does not hide a blocked sweep.
     """
 
     def __init__(self, request: Request, names: Callable[[], Collection[str]]) -> None:
