@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds and orders the finished items without reading the disk. */
@@ -84,11 +82,6 @@ public final class FinishedIndex {
     /** In the order of their ids. */
     public Iterator<FinishedItem> from(String id, boolean inclusive) {
         return byId.from(item -> item.id().compareTo(id) < (inclusive ? 0 : 1));
-    }
-
-    public void forEachWithPrefix(String prefix, Consumer<? super FinishedItem> action) {
-        Predicate<FinishedItem> isBefore = item -> item.id().compareTo(prefix) < 0;
-        byId.forEachBetween(isBefore, isBefore.or(item -> item.id().startsWith(prefix)), action);
     }
 
     public boolean hasAny(Status status) {

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -107,15 +106,6 @@ final class SortedChunks<T> implements Iterable<T> {
     @Override
     public Iterator<T> iterator() {
         return from(any -> false);
-    }
-
-    /** Visits the elements between two places, and compares only a few of them. */
-    void forEachBetween(Predicate<T> isBeforeStart, Predicate<T> isBeforeEnd, Consumer<? super T> action) {
-        int end = Math.min(chunkOf(isBeforeEnd) + 1, chunks.size());
-        for (List<T> chunk : chunks.subList(chunkOf(isBeforeStart), end)) {
-            chunk.subList(countWhile(chunk, isBeforeStart), countWhile(chunk, isBeforeEnd))
-                    .forEach(action);
-        }
     }
 
     Stream<T> descending() {

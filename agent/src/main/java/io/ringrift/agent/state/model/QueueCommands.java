@@ -78,11 +78,8 @@ public final class QueueCommands {
         }
 
         public boolean matches(WorkSummary item) {
-            return item.id().startsWith(prefix) && matchesApartFromPrefix(item);
-        }
-
-        public boolean matchesApartFromPrefix(WorkSummary item) {
-            return (type.isEmpty() || type.get().equals(item.type()))
+            return item.id().startsWith(prefix)
+                    && (type.isEmpty() || type.get().equals(item.type()))
                     && (status.isEmpty() || status.get() == item.status())
                     && (node.isEmpty() || node.equals(item.claimant()))
                     && (sweep.isEmpty() || sweep.get().equals(item.sweep()))

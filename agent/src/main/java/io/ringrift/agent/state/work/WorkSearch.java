@@ -27,10 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Lists, counts and follows the work items that match a filter. It changes nothing, and never reads the disk. */
 public final class WorkSearch {
@@ -139,9 +139,7 @@ public final class WorkSearch {
                 .map(Long::parseLong)
                 .orElse(Long.MAX_VALUE);
         PriorityQueue<WorkSummary> newest = new PriorityQueue<>(BY_SEQUENCE);
-        // Later items tend to have higher ids and to end later, so most items fail the first test.
-        Stream<FinishedItem> finished = mayMatchFinished(by.filter()) ? table.finished.newestFirst() : Stream.empty();
-        Stream.concat(table.items().descendingMap().values().stream(), finished).forEach(item -> {
+        candidates(by.filter()).forEach(item -> {
             boolean full = newest.size() > by.limit();
             if ((!full || item.sequence() > newest.element().sequence())
                     && item.sequence() < before
@@ -153,6 +151,17 @@ public final class WorkSearch {
             }
         });
         return newest.stream().sorted(BY_SEQUENCE.reversed()).toList();
+    }
+
+    /** A prefix narrows the search. Without one, newer items tend to come first, so most of the others fail one test. */
+    private Stream<WorkSummary> candidates(Filter filter) {
+        boolean withArchive = mayMatchFinished(filter);
+        if (!filter.prefix().isEmpty()) {
+            return StreamSupport.stream(
+                    table.range(filter.prefix(), Optional.empty(), withArchive).spliterator(), false);
+        }
+        Stream<FinishedItem> finished = withArchive ? table.finished.newestFirst() : Stream.empty();
+        return Stream.concat(table.items().descendingMap().values().stream(), finished);
     }
 
     /** The refusal is the same whether or not the item exists. */
@@ -178,17 +187,15 @@ public final class WorkSearch {
         }
         Map<String, Tally> byType = new HashMap<>();
         Tally total = new Tally();
-        Consumer<WorkSummary> count = item -> {
-            if (filter.matchesApartFromPrefix(item)) {
+        for (WorkSummary item : table.range(filter.prefix(), Optional.empty(), mayMatchFinished(filter))) {
+            if (filter.matches(item)) {
                 boolean claimable = item instanceof WorkItem pending
                         && pending.isClaimable()
                         && !table.results().withholds(pending);
                 byType.computeIfAbsent(item.type(), type -> new Tally()).add(item, claimable, now);
                 total.add(item, claimable, now);
             }
-        };
-        table.range(filter.prefix(), Optional.empty(), false).forEach(count);
-        table.finished.forEachWithPrefix(filter.prefix(), count);
+        }
         List<TypeCounts> shown = byType.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .limit(WorkTypes.MAX_TYPES)

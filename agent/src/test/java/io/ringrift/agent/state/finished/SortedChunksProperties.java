@@ -2,8 +2,6 @@ package io.ringrift.agent.state.finished;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
@@ -25,12 +23,6 @@ class SortedChunksProperties {
                 chunks.remove(number);
             }
             assertThat(chunks.firstFrom(other -> other < number)).isEqualTo(Optional.ofNullable(tree.ceiling(number)));
-            if (step % 50 == 0) {
-                int end = number + random.nextInt(1_000);
-                List<Integer> between = new ArrayList<>();
-                chunks.forEachBetween(other -> other < number, other -> other < end, between::add);
-                assertThat(between).isEqualTo(List.copyOf(tree.subSet(number, end)));
-            }
         }
         assertThat(chunks).containsExactlyElementsOf(tree);
         assertThat(chunks.descending()).containsExactlyElementsOf(tree.descendingSet());
