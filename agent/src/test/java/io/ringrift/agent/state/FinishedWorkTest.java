@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.WorkItem;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +154,42 @@ class FinishedWorkTest {
         queue.run("t", 1, LARGE);
         assertThat(warnings.next(replica.state.work(), 7_000)).isEmpty();
         assertThat(warnings.next(replica.state.work(), 60_000)).isEmpty();
+    }
+
+    @Test
+    void aRefusalQuotesTheSweepThatItSuggestsDeleting() {
+        queue.sweep("Bob's `a`. run", "t", 1, 1);
+
+        assertThat(queue.ask(RecordedSweeps.submit("Bob's `a`. run", 1, 1, 9, false)))
+                .isInstanceOfSatisfying(
+                        Answer.Refusal.class,
+                        refusal -> assertThat(refusal.message())
+                                .endsWith("`ringrift work delete --sweep='Bob'\\''s `a`. run'`."));
+    }
+
+    @Test
+    void aFullQueueQuotesTheSweepThatHoldsMost() {
+        Answer answer = new Answer.Done();
+        for (int number = 1; !(answer instanceof Answer.Refusal); number++) {
+            answer = queue.ask(RecordedSweeps.submit("-x", number, number, LARGE, false));
+        }
+
+        assertThat(((Answer.Refusal) answer).message()).contains("`ringrift work delete --sweep='-x'` deletes");
+    }
+
+    @Test
+    void theNewestItemsOfAPrefixAreFoundWhetherOrNotTheyHaveFinished() {
+        List.of("a-9", "b-1", "a-1").forEach(id -> queue.add(id, "t"));
+        queue.run("t", 1, 10);
+        List.of("a-5", "b-2").forEach(id -> queue.add(id, "t"));
+        var search = new QueueCommands.Search(QueueCommands.Filter.of("a-"), true, true, Optional.empty(), 2);
+
+        var first = (QueueAnswers.Found) replica.state.read(search, OptionalLong.empty());
+        var rest = (QueueAnswers.Found) replica.state.read(
+                new QueueCommands.Search(search.filter(), true, true, first.next(), 2), OptionalLong.empty());
+
+        assertThat(first.items()).map(WorkItem::id).containsExactly("a-5", "a-1");
+        assertThat(rest.items()).map(WorkItem::id).containsExactly("a-9");
     }
 
     @Test

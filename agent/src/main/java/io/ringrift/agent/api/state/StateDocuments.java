@@ -8,7 +8,6 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.room.ShellNames;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -128,9 +127,7 @@ final class StateDocuments {
         // Workers repeat a report that gets this code.
         boolean backPressure = "uncollected".equals(refusal.details().get("reason"));
         return new ApiException(
-                backPressure ? ErrorCode.OVERLOADED : ErrorCode.of(refusal.code()),
-                ShellNames.quotedIn(refusal.message()),
-                details);
+                backPressure ? ErrorCode.OVERLOADED : ErrorCode.of(refusal.code()), refusal.message(), details);
     }
 
     private static Reply items(int status, List<WorkItem> items, JsonBytes.Members<WorkItem> work) {

@@ -3,8 +3,10 @@ package io.ringrift.agent.state.sweep;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.room.ShellNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -15,38 +17,42 @@ public final class Differences {
     /** How much of two configs is shown before and after the place where they part. */
     private static final int CONTEXT_BYTES = 60;
 
-    private Differences() {}
+    private final String name;
+    private final Rules rules;
 
-    public static void requireSame(Sweep sweep, Command.NewWork template) {
-        requireType(sweep.name(), "The sweep " + sweep.name(), sweep.type(), template);
+    public Differences(String name, Rules rules) {
+        this.name = name;
+        this.rules = rules;
+    }
+
+    public void requireSame(Sweep sweep, Command.NewWork template) {
+        requireType("The sweep " + name, sweep.type(), template);
         Map<String, Long> wanted = Sweep.Options.of(template).byName();
         sweep.options().byName().forEach((field, value) -> {
             if (!value.equals(wanted.get(field))) {
                 throw refusal(
-                        sweep.name(),
-                        "The sweep " + sweep.name() + " has " + field + " " + value + ", not " + wanted.get(field),
+                        "The sweep " + name + " has " + field + " " + value + ", not " + wanted.get(field),
                         Map.of("field", field));
             }
         });
     }
 
-    public static void requireSame(String name, WorkItem item, Command.NewWork template, byte[] config) {
-        requireType(name, "The work item " + item.id(), item.type(), template);
+    public void requireSame(WorkItem item, Command.NewWork template, byte[] config) {
+        requireType("The work item " + item.id(), item.type(), template);
         int at = Arrays.mismatch(item.config(), config);
         if (at >= 0) {
             throw refusal(
-                    name,
                     "The work item " + item.id() + " has the config " + around(item.config(), at) + ", not "
                             + around(config, at),
                     Map.of("field", "config", "work_id", item.id()));
         }
     }
 
-    private static void requireType(String name, String subject, String type, Command.NewWork template) {
+    private void requireType(String subject, String type, Command.NewWork template) {
         if (!type.equals(template.type())) {
             // A limited token may not be allowed to know the other type.
             String present = template.terms().submitter().isEmpty() ? "the work_type " + type : "another work_type";
-            throw refusal(name, subject + " has " + present + ", not " + template.type(), Map.of("field", "work_type"));
+            throw refusal(subject + " has " + present + ", not " + template.type(), Map.of("field", "work_type"));
         }
     }
 
@@ -58,13 +64,13 @@ public final class Differences {
                 + (to < config.length ? "..." : "");
     }
 
-    private static Refused refusal(String name, String difference, Map<String, String> details) {
+    private Refused refusal(String difference, Map<String, String> details) {
         Map<String, String> all = new HashMap<>(details);
         all.put("sweep", name);
         return new Refused(
                 Answer.Code.ALREADY_EXISTS,
                 difference + ". Nothing was added. Send the same work as before, choose another name, or delete the"
-                        + " earlier work with `ringrift work delete --sweep " + name + "`.",
+                        + " earlier work with `ringrift work delete --sweep" + ShellNames.argument(name, rules) + "`.",
                 all);
     }
 }

@@ -1,10 +1,12 @@
 package io.ringrift.agent.state.sweep;
 
 import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.SweepLimits;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.room.ShellNames;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +23,7 @@ public final class SweepRoom {
     private static final int MAX_NAMED = 3;
 
     private final SweepTable table;
-    private final Supplier<SweepLimits> limits;
+    private final Supplier<Rules> rules;
     private final Budget budget;
     private final LongSupplier freeForWork;
     private final Predicate<String> waitsForReader;
@@ -29,13 +31,13 @@ public final class SweepRoom {
     /** @param waitsForReader whether a sweep is behind under the rules in force */
     public SweepRoom(
             SweepTable table,
-            Supplier<SweepLimits> limits,
+            Supplier<Rules> rules,
             Budget budget,
             LongSupplier freeForWork,
             Predicate<String> waitsForReader) {
         this.waitsForReader = waitsForReader;
         this.table = table;
-        this.limits = limits;
+        this.rules = rules;
         this.budget = budget;
         this.freeForWork = freeForWork;
     }
@@ -47,15 +49,15 @@ public final class SweepRoom {
         long more = items.stream().mapToLong(WorkItem::size).sum();
         boolean hasHold = first.timeline().holdMillis() > 0;
         boolean isExplicit = hasHold && !first.timeline().reading().isByDefault();
-        int percent = isExplicit ? limits.get().heldItemPercent() : limits.get().itemPercent();
-        boolean mayBorrow = usage.itemBytes + more <= limits.get().smallSweepBytes()
+        int percent = isExplicit ? limits().heldItemPercent() : limits().itemPercent();
+        boolean mayBorrow = usage.itemBytes + more <= limits().smallSweepBytes()
                 || (items.size() == 1 && (usage.itemBytes == 0 || (hasHold && usage.isNext(first))));
         return isWithinShare(usage.itemBytes, more, percent) || (mayBorrow && more <= withLoan());
     }
 
     /** Whether an unfinished item of a sweep may grow by this much, for an error or its progress. */
     public boolean mayGrow(long more) {
-        return more <= Math.max(free(), Math.min(limits.get().smallResultBytes(), withLoan()));
+        return more <= Math.max(free(), Math.min(limits().smallResultBytes(), withLoan()));
     }
 
     public SweepCommands.Progress progress(Sweep sweep, long at) {
@@ -92,13 +94,14 @@ public final class SweepRoom {
             return "";
         }
         String first = names.getFirst();
+        String argument = ShellNames.argument(first, rules.get());
         String release = table.usage(first).held.isEmpty()
                 ? ""
-                : "`ringrift work release --sweep " + first + "` lets its held results be forgotten, and ";
+                : "`ringrift work release --sweep" + argument + "` lets its held results be forgotten, and ";
         return names.stream()
                         .map(name -> name + " (" + table.pinnedBytes(name) + " bytes)")
                         .collect(Collectors.joining(", ", " The sweeps that hold most: ", ". "))
-                + release + "`ringrift work delete --sweep " + first + "` deletes its items.";
+                + release + "`ringrift work delete --sweep" + argument + "` deletes its items.";
     }
 
     public boolean isWithinShare(long taken, long more, int percent) {
@@ -111,6 +114,10 @@ public final class SweepRoom {
     }
 
     private long kept() {
-        return budget.limit() * limits.get().keptPercent() / 100;
+        return budget.limit() * limits().keptPercent() / 100;
+    }
+
+    private SweepLimits limits() {
+        return rules.get().sweeps();
     }
 }

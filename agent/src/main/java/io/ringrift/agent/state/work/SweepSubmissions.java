@@ -67,7 +67,7 @@ final class SweepSubmissions {
 
     private Plan plan(SweepCommands.Submit by, long now) {
         Sweep before = table.sweeps.find(by.name()).orElseGet(() -> begin(by, now));
-        Differences.requireSame(before, by.template());
+        new Differences(by.name(), table.rules).requireSame(before, by.template());
         Plan plan = new Plan();
         plan.sweep = before;
         plan.present = table.sweeps.itemCount(by.name());
@@ -94,7 +94,8 @@ final class SweepSubmissions {
         WorkSummary item = table.summary(id).orElse(null);
         if (item != null) {
             if (!item.type().equals(by.template().type()) || !item.hasConfig(wanted.config())) {
-                Differences.requireSame(by.name(), table.read(item, false), by.template(), wanted.config());
+                new Differences(by.name(), table.rules)
+                        .requireSame(table.read(item, false), by.template(), wanted.config());
             }
             if (!item.isOfSweep()) {
                 count(by, wanted, plan);

@@ -32,7 +32,7 @@ public final class WorkSpace {
         this.table = table;
         this.sweeps = new SweepRoom(
                 table.sweeps,
-                () -> table.rules.sweeps(),
+                () -> table.rules,
                 budget,
                 () -> free(reserve()),
                 sweep -> table.results().isBehind(sweep));
