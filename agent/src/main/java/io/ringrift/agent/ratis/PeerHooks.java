@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.finished.Usage;
 import java.io.IOException;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -13,6 +14,11 @@ public interface PeerHooks {
     /** Returns the settings with which the peer starts. */
     default RaftProperties settings(RaftProperties shipped) {
         return shipped;
+    }
+
+    /** Returns the limit within which a leader keeps finished work. */
+    default Usage finishedLimit(Usage agreed) {
+        return agreed;
     }
 
     /** Runs when the peer has started. An exception closes it again. */

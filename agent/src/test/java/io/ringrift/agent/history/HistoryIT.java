@@ -33,6 +33,12 @@ class HistoryIT {
 
     @Test
     @Tag("long")
+    void soItCanWithAFullStoreOfFinishedWork() throws Exception {
+        run(600, "--seconds", "120", "--store", "full");
+    }
+
+    @Test
+    @Tag("long")
     void aReplacedLeaderWhoseClockStandsStillAnswersNoRead() throws Exception {
         run(List.of("-XX:TieredStopAtLevel=1", StaleLeaderRun.class.getName(), directory.toString()), 0);
     }

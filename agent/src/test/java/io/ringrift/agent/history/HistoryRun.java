@@ -37,6 +37,7 @@ final class HistoryRun {
     private final List<Path> versions;
     private final int rounds;
     private final boolean tls;
+    private final boolean full;
     private final Counts counts = new Counts();
     private final List<Chapter> open = new ArrayList<>();
     private final List<String> violations = Collections.synchronizedList(new ArrayList<>());
@@ -47,16 +48,17 @@ final class HistoryRun {
     private volatile boolean replaced;
     private volatile boolean ended;
 
-    private HistoryRun(long seed, Duration length, List<Path> versions, int rounds, boolean tls) {
+    private HistoryRun(long seed, Duration length, List<Path> versions, int rounds, boolean tls, boolean full) {
         this.seed = seed;
         this.length = length;
         this.versions = versions;
         this.rounds = rounds;
         this.tls = tls;
+        this.full = full;
     }
 
     /**
-     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}, {@code --tls off}. Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
+     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}, {@code --tls off}, {@code --store full}. Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
      * or in the present one, by chance; with {@code --upgrades N} as well nothing is broken, and all are replaced by the other version at every stage, N times.
      */
     public static void main(String[] arguments) throws Exception {
@@ -64,6 +66,7 @@ final class HistoryRun {
         long seed = System.nanoTime() % 1_000_000;
         int rounds = 0;
         boolean tls = true;
+        boolean full = false;
         List<Path> versions = new ArrayList<>(List.of(AgentProcess.jar()));
         for (int i = 0; i + 1 < arguments.length; i += 2) {
             String value = arguments[i + 1];
@@ -72,17 +75,22 @@ final class HistoryRun {
                 case "--minutes" -> length = Duration.ofMinutes(Long.parseLong(value));
                 case "--seed" -> seed = Long.parseLong(value);
                 case "--tls" -> tls = !value.equals("off");
+                case "--store" -> full = value.equals("full");
                 case "--beside" -> versions.addFirst(Path.of(value).toRealPath());
                 case "--upgrades" -> rounds = Integer.parseInt(value);
                 default ->
-                    throw new IllegalArgumentException(arguments[i]
-                            + ": allowed are --seconds, --minutes, --seed, --tls off, --beside, --upgrades");
+                    throw new IllegalArgumentException(
+                            arguments[i]
+                                    + ": allowed are --seconds, --minutes, --seed, --tls off, --store full, --beside, --upgrades");
             }
         }
         if (rounds > 0 && versions.size() < 2) {
             throw new IllegalArgumentException("--upgrades needs the other version: --beside JAR");
         }
-        System.exit(new HistoryRun(seed, length, versions, rounds, tls).run() ? 0 : 1);
+        if (full && versions.size() > 1) {
+            throw new IllegalArgumentException("--store full needs agents of this version: leave out --beside");
+        }
+        System.exit(new HistoryRun(seed, length, versions, rounds, tls, full).run() ? 0 : 1);
     }
 
     private boolean run() throws Exception {
@@ -97,9 +105,13 @@ final class HistoryRun {
             configure(cluster.agents());
             cluster.start();
             await(cluster, root);
+            Optional<FullStore> store =
+                    full ? Optional.of(new FullStore(cluster, new SplittableRandom(-seed), counts)) : Optional.empty();
+            store.ifPresent(FullStore::fill);
             start = System.nanoTime();
             Observers observers = new Observers(cluster);
             List<Thread> threads = new ArrayList<>();
+            store.ifPresent(filled -> threads.add(start(() -> filled.keepFull(this::goesOn))));
             for (int i = 0; i < CLIENTS; i++) {
                 Workload client = workload("c" + i, cluster.agents(), random);
                 threads.add(start(client));
@@ -127,6 +139,9 @@ final class HistoryRun {
             await(cluster, root);
             check(reader, queueReader, Integer.MAX_VALUE);
             observers.end();
+            if (store.isPresent()) {
+                start(store.get()::check).join();
+            }
             ended = true;
             pusher.join();
             violations.addAll(observers.violations());
@@ -137,6 +152,11 @@ final class HistoryRun {
     private void configure(List<AgentProcess> agents) throws IOException, GeneralSecurityException {
         if (tls) {
             HistoryTls.enable(agents);
+        }
+        if (full) {
+            for (AgentProcess agent : agents) {
+                agent.withDefaultMemory();
+            }
         }
         // A hold proves something only where items without one are forgotten.
         agents.forEach(agent -> agent.configure(Map.of("RINGRIFT_WORK_KEEP_FAILED", "1s")));

@@ -99,6 +99,15 @@ public final class AgentProcess implements AutoCloseable {
         return tls;
     }
 
+    /** Starts it with the image's flags, and with the heap that it has in a pod of 256 MiB. */
+    public void withDefaultMemory() throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(ImageFlags.withoutCache());
+        command.addAll(List.of("-XX:MaxRAM=256m", "-jar", jar().toString()));
+        asImage(command);
+    }
+
     public URI uri(String path) {
         return URI.create((tls.isPresent() ? "https://" : "http://") + host + ":" + port + path);
     }

@@ -33,11 +33,9 @@ class FinishedWorkIT {
 
     private AgentCluster cluster(int size, Map<String, String> environment) throws IOException {
         AgentCluster cluster = new AgentCluster(root, size, environment);
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(ImageFlags.withoutCache());
-        command.addAll(List.of("-XX:MaxRAM=256m", "-jar", AgentProcess.jar().toString()));
-        cluster.agents().forEach(agent -> agent.asImage(command));
+        for (AgentProcess agent : cluster.agents()) {
+            agent.withDefaultMemory();
+        }
         return cluster;
     }
 

@@ -13,13 +13,13 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /** Runs jobs whose results follow from their ids, and checks what is read, over plain HTTP. */
-final class FinishedWorkLoad {
+public final class FinishedWorkLoad {
     private static final int BATCH_BYTES = 900_000;
 
     private FinishedWorkLoad() {}
 
     /** It does not compress well, like real results. */
-    static String result(String id, int bytes) {
+    public static String result(String id, int bytes) {
         byte[] random = new byte[bytes * 3 / 4];
         new Random(id.hashCode()).nextBytes(random);
         return Base64.getEncoder().encodeToString(random);

@@ -110,7 +110,7 @@ final class Episode {
             case "led" -> convergence.awaitLeaderOfMajority();
             case "audit" -> {
                 convergence.awaitLeaderOfMajority();
-                workload.items().audit();
+                workload.audit();
                 convergence.awaitEndOfFallbacks();
             }
             default ->

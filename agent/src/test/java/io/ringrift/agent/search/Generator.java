@@ -46,7 +46,7 @@ final class Generator {
 
     private String generate() {
         add("members " + members.length());
-        add("clients " + pick("none none lead keys keys keys keys keys,locks keys,locks,lead"));
+        add("clients " + pick("none none lead keys keys keys,results keys,results keys,locks keys,locks,lead,results"));
         add("pause " + pick("60 200 200 500"), "snapshots " + pick("6 12 12 1000 1000"));
         // Long timeouts are cheap, and a busy machine disturbs them least.
         add("profile " + pick("default default default steady patient throttled throttled throttled"));

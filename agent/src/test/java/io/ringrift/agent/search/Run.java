@@ -7,6 +7,7 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.ratis.LocalLog;
 import io.ringrift.agent.ratis.PeerHooks;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.finished.Usage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -137,6 +138,12 @@ final class Run implements PeerHooks {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(shipped, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(shipped, SizeInBytes.valueOf(200));
         return shipped;
+    }
+
+    /** About six results fill it. */
+    @Override
+    public Usage finishedLimit(Usage agreed) {
+        return new Usage(12_000, agreed.indexBytes());
     }
 
     @Override

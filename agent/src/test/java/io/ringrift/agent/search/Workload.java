@@ -14,12 +14,14 @@ final class Workload {
         KEYS,
         LOCKS,
         LEAD,
+        RESULTS,
         NONE
     }
 
     private final Cluster cluster;
     private final KeyClient keys;
     private final ItemClient items;
+    private final ResultClient results;
     private final LockClient locks;
     private final LeadClient lead;
     private final LeaderCheck leaders;
@@ -35,6 +37,7 @@ final class Workload {
         this.cluster = cluster;
         keys = new KeyClient(cluster, api);
         items = new ItemClient(cluster, api);
+        results = new ResultClient(cluster, api);
         locks = new LockClient(cluster, api);
         leaders = new LeaderCheck(cluster);
         lead = new LeadClient(cluster.journal(), api, leaders);
@@ -46,6 +49,7 @@ final class Workload {
         repeat(() -> 250, cluster.operator()::reconcile);
         repeat(() -> 200, this::takeSnapshots);
         repeat(() -> 700, () -> store(Client.KEYS, items::next));
+        repeat(() -> 150, () -> store(Client.RESULTS, results::next));
         for (int competitor = 0; competitor < 2; competitor++) {
             repeat(() -> pauseMillis, () -> store(Client.KEYS, keys::next));
             repeat(() -> 400, () -> store(Client.LOCKS, locks::next));
@@ -113,6 +117,12 @@ final class Workload {
             cluster.raftLeader().ifPresent(leader -> leader.raftLog().snapshot());
         }
         Time.sleep(200);
+    }
+
+    /** Reads back all that must be there. */
+    void audit() {
+        items.audit();
+        results.audit();
     }
 
     ItemClient items() {

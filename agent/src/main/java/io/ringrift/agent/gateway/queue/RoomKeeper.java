@@ -1,6 +1,7 @@
 package io.ringrift.agent.gateway.queue;
 
 import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.finished.Usage;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
@@ -11,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 
 /**
  * While this node leads, proposes what {@link RoomPlanner} decides. It looks after every entry, because results can
@@ -19,11 +21,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class RoomKeeper {
     private final System.Logger logger = System.getLogger(RoomKeeper.class.getName());
     private final StateLog log;
+    private final UnaryOperator<Usage> limit;
     private final WaitWarnings warnings = new WaitWarnings();
     private final AtomicBoolean underWay = new AtomicBoolean();
 
-    public RoomKeeper(StateLog log) {
+    /** @param limit lets the fault search shrink the agreed limit */
+    public RoomKeeper(StateLog log, UnaryOperator<Usage> limit) {
         this.log = log;
+        this.limit = limit;
     }
 
     /** Proposes what is due, unless an earlier decision is still on its way. */
@@ -33,7 +38,7 @@ public final class RoomKeeper {
         }
         List<byte[]> due = List.of();
         try {
-            due = log.readLocal(state -> RoomPlanner.next(state.work(), state.finishedLimit())).stream()
+            due = log.readLocal(state -> RoomPlanner.next(state.work(), limit.apply(state.finishedLimit()))).stream()
                     .map(command -> StateRequest.of(command).encode())
                     .toList();
         } catch (StateLogException stoppedMeanwhile) {
