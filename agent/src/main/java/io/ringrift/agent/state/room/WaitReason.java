@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.room;
 
+import io.ringrift.agent.state.model.ShellNames;
 import io.ringrift.agent.state.model.WorkItem;
 
 /** Says why a pending item waits for room, with commands that are safe to paste. */

@@ -2,11 +2,11 @@ package io.ringrift.agent.state.sweep;
 
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Rules;
+import io.ringrift.agent.state.model.ShellNames;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.SweepLimits;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.room.ShellNames;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

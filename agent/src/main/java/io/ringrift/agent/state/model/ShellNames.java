@@ -1,6 +1,5 @@
-package io.ringrift.agent.state.room;
+package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.model.Rules;
 import java.util.regex.Pattern;
 
 /** Quotes users' names in the commands that the agent suggests. */
@@ -15,7 +14,7 @@ public final class ShellNames {
     }
 
     /** Follows an option. With the equals sign, a name that begins with a dash is not taken for another one. */
-    static String argument(String name) {
+    public static String argument(String name) {
         return PLAIN.matcher(name).matches() ? " " + name : "='" + name.replace("'", "'\\''") + "'";
     }
 }
