@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,48 @@ class LeaseSuccessionTest {
         } finally {
             for (TcpProxy proxy : proxies) {
                 proxy.close();
+            }
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aLeadersOwnVoteCoversTheExtensionThatADistantFollowerGrantedIt() throws Exception {
+        Duration roundTrip = Duration.ofMillis(120);
+        try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
+            PeerId former = group.awaitLeader();
+            Peer leader = group.peers.get(former);
+            List<PeerId> followers = RealPeers.VOTERS.stream()
+                    .filter(voter -> !voter.equals(former))
+                    .toList();
+            PeerId distant = followers.getFirst();
+            Peer next = group.peers.get(followers.getLast());
+            try (TcpProxy proxy = new TcpProxy(group.addresses.get(distant).port(), false, roundTrip)) {
+                Map<PeerId, Address> addresses = new HashMap<>(group.addresses);
+                addresses.put(distant, proxy.address());
+                leader.addresses(addresses);
+                // The distant follower's vote covers its extension, so it must not be the deciding one.
+                Map<PeerId, Address> near = new HashMap<>(group.addresses);
+                near.remove(distant);
+                next.addresses(near);
+                Callable<Duration> silence =
+                        () -> leader.report().followers().get(distant).silent();
+                await().atMost(RealPeers.PATIENCE)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> proxy.accepted() > 0);
+                // Only an extension makes an answer younger than its round trip.
+                await().atMost(RealPeers.PATIENCE)
+                        .pollDelay(roundTrip)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(silence, age -> age.compareTo(roundTrip.dividedBy(3)) < 0);
+                long renewed =
+                        System.nanoTime() - TIMES.lease().minus(left(leader)).toNanos();
+
+                next.stand(former);
+
+                RaftReport elected = await().atMost(RealPeers.PATIENCE).until(next::report, RaftReport::leads);
+                assertThat(elected.formerLeaseAge())
+                        .isLessThanOrEqualTo(since(renewed).minus(WAIT));
             }
         }
     }
