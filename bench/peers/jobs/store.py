@@ -1,4 +1,4 @@
-"""The measurements of bench/store. Each prints rows of its table."""
+"""The measurements of bench/store. Each prints rows of its table, or one time for a summary."""
 
 import base64
 import http.client
@@ -11,6 +11,7 @@ import sys
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 TYPE = "job"
@@ -87,6 +88,7 @@ def reads(store: str, agent: Agent) -> None:
         "one item": lambda: f"/work/{TYPE}-{newest - random.randrange(kept)}",
         "a page of 100": lambda: f"/work?limit=100&after={TYPE}-{newest - random.randrange(kept)}",
         "the page's newest 100": lambda: "/work?order=newest&brief=true&limit=100",
+        "the newest of a small sweep": lambda: f"/work?order=newest&brief=true&prefix={TYPE}-{newest // 10}",
         "the failed items, of which there are none": lambda: "/work?status=failed",
         "counts by type": lambda: "/work/stats?by=type",
         "counts of a prefix": lambda: f"/work/stats?prefix={TYPE}-",
@@ -117,7 +119,7 @@ def failover(store: str, agent: Agent, pid: str) -> None:
     for _ in range(200):
         agent.ask("PUT", "/kv/key", {"value": 1})
     os.kill(int(pid), signal.SIGKILL)
-    show(store, "ms from a kill to a write", f"{timed(lambda: agent.ask('PUT', '/kv/key', {'value': 2})):.0f}")
+    print(timed(lambda: agent.ask("PUT", "/kv/key", {"value": 2})))
 
 
 def restart(store: str, agent: Agent) -> None:
@@ -128,10 +130,16 @@ def restart(store: str, agent: Agent) -> None:
                 return
             time.sleep(0.02)
 
-    show(store, "ms until it has caught up", f"{timed(wait):.0f}")
+    print(timed(wait))
+
+
+def summary(store: str, agent: Agent, what: str, file: str) -> None:
+    times = [float(line) for line in Path(file).read_text().split()]
+    quartiles = " / ".join(f"{value:.0f}" for value in statistics.quantiles(times))
+    show(store, f"{what}: p25 / p50 / p75 / max", f"{quartiles} / {max(times):.0f}")
 
 
 if __name__ == "__main__":
-    MEASURES: list[Callable[..., None]] = [fill, reads, writes, failover, restart]
+    MEASURES: list[Callable[..., None]] = [fill, reads, writes, failover, restart, summary]
     name, label, address, *rest = sys.argv[1:]
     {measure.__name__: measure for measure in MEASURES}[name](label, Agent(address), *rest)
