@@ -52,7 +52,7 @@ report_skip() { echo "1 skipped, because $1"; }
 
 junit() {                                                       # junit EXCLUDED_TAGS ARGUMENT...
   local options=("-DexcludedGroups=$1,manual" -Dringrift.upgrades.seconds=120)
-  is_long || options=("-DexcludedGroups=$1,manual,long" -Dringrift.race.edits=50 -Dringrift.sim.hybrid.seeds=500 -Dringrift.sim.seeds=50 -Dringrift.sim.lasting.seeds=20 -Dringrift.sim.recovery.seeds=4)
+  is_long || options=("-DexcludedGroups=$1,manual,long" -Dringrift.sim.hybrid.seeds=500 -Dringrift.sim.seeds=50 -Dringrift.sim.lasting.seeds=20 -Dringrift.sim.recovery.seeds=4)
   mvn --fail-at-end -DfailIfNoTests=true "-Dringrift.seed=$RINGRIFT_SEED" "${options[@]}" "${@:2}"
 }
 

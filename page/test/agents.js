@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 const JAR = fileURLToPath(new URL("../../agent/target/ringrift-agent.jar", import.meta.url));
+export const LONG = process.env.RINGRIFT_TIER === "full";
 export const TOKEN = "a-credential-for-tests";
 
 /** Where no other test looks for ports, for those may run beside. */

@@ -7,12 +7,11 @@ import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { TOKEN, until, withAgents } from "./agents.js";
+import { LONG, TOKEN, until, withAgents } from "./agents.js";
 
 /** @typedef {import("./agents.js").Agent} Agent */
 
 const SAMPLE = fileURLToPath(new URL("../../samples/http/lead.mjs", import.meta.url));
-const LONG = process.env.RINGRIFT_TIER === "full";
 const VOTERS = { RAFT_VOTERS: "n-0,n-1,n-2" };
 
 /** The short pause outlasts two election timeouts, and leaves the rest of the tolerance to the tests beside this one. */

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { LONG } from "./agents.js";
 import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
 import { withLocal } from "./local.js";
 
@@ -34,43 +35,45 @@ async function assertOnFirstScreen(page) {
 
 // Both clusters mostly wait for timers.
 describe("the local mode", { concurrency: true }, () => {
-  test("a healthy stage 0, a rollback, and a member that fails", () =>
-    withLocal(0, 3, (local) =>
-      visit(browser, local.url, async (page) => {
-        await page.locator("#gates li.pass").nth(5).waitFor();
-        assert.doesNotMatch(await gates(page, "pass"), /Raft|voters|data/);
-        await shows(page, "#service", "Serving a leader only. There are no voters");
-        await page.locator("#attention").waitFor({ state: "hidden" });
-        assert.equal(await page.locator("#ring [data-voter], #banner .down").count(), 0);
-        await page.locator('#ring [data-member="demo-1"]').click();
-        assert.equal(await page.locator("#member p").first().textContent(), "It is alive.");
-        await assertOnFirstScreen(page);
-        const history = await page.locator("#events li").allTextContents();
-        assert.equal(history.length, 1);
+  if (LONG) {
+    test("a healthy stage 0, a rollback, and a member that fails", () =>
+      withLocal(0, 3, (local) =>
+        visit(browser, local.url, async (page) => {
+          await page.locator("#gates li.pass").nth(5).waitFor();
+          assert.doesNotMatch(await gates(page, "pass"), /Raft|voters|data/);
+          await shows(page, "#service", "Serving a leader only. There are no voters");
+          await page.locator("#attention").waitFor({ state: "hidden" });
+          assert.equal(await page.locator("#ring [data-voter], #banner .down").count(), 0);
+          await page.locator('#ring [data-member="demo-1"]').click();
+          assert.equal(await page.locator("#member p").first().textContent(), "It is alive.");
+          await assertOnFirstScreen(page);
+          const history = await page.locator("#events li").allTextContents();
+          assert.equal(history.length, 1);
 
-        local.type("block demo-2");
-        local.type("stage 1");
-        await shows(page, "#banner", /The roll-out failed at the gate.*"no fallback".*, and was rolled back to stage 0\./);
-        await shows(page, "#progress", /^rolled back to stage 0: .*demo-2.*\(gate NoFallback\)/);
-        assert.match(await gates(page, "fail"), /no fallback/);
-        assert.equal(await gates(page, "pass"), "");
-        await assertOnFirstScreen(page);
+          local.type("block demo-2");
+          local.type("stage 1");
+          await shows(page, "#banner", /The roll-out failed at the gate.*"no fallback".*, and was rolled back to stage 0\./);
+          await shows(page, "#progress", /^rolled back to stage 0: .*demo-2.*\(gate NoFallback\)/);
+          assert.match(await gates(page, "fail"), /no fallback/);
+          assert.equal(await gates(page, "pass"), "");
+          await assertOnFirstScreen(page);
 
-        await local.kill("demo-1");
-        await shows(page, "#banner .down", /demo-1 .* since .*\d.*: not running/);
-        await shows(page, "#member", /noticed at .*Cause: not running\./);
-        const later = await page.locator("#events li").allTextContents();
-        assert.deepEqual(later.slice(1), history);
-        assert.match(later[0] ?? "", /rolled back from stage 1 to 0/);
+          await local.kill("demo-1");
+          await shows(page, "#banner .down", /demo-1 .* since .*\d.*: not running/);
+          await shows(page, "#member", /noticed at .*Cause: not running\./);
+          const later = await page.locator("#events li").allTextContents();
+          assert.deepEqual(later.slice(1), history);
+          assert.match(later[0] ?? "", /rolled back from stage 1 to 0/);
 
-        await visit(browser, `${local.agents[0]}/ui`, async (agentPage) => {
-          await shows(agentPage, "#banner .down", /demo-1 (suspected|failed) since .*: it does not answer the HTTP polls of demo-0/);
-          await agentPage.locator('#ring [data-member="demo-1"]').click();
-          await shows(agentPage, "#member", /noticed at .*by HTTP polling, from how long the member has been silent/);
-          await assertOnFirstScreen(agentPage);
-        });
-      }),
-    ));
+          await visit(browser, `${local.agents[0]}/ui`, async (agentPage) => {
+            await shows(agentPage, "#banner .down", /demo-1 (suspected|failed) since .*: it does not answer the HTTP polls of demo-0/);
+            await agentPage.locator('#ring [data-member="demo-1"]').click();
+            await shows(agentPage, "#member", /noticed at .*by HTTP polling, from how long the member has been silent/);
+            await assertOnFirstScreen(agentPage);
+          });
+        }),
+      ));
+  }
 
   test("stage 4 with its voters, without a majority, and with no agent left", () =>
     withLocal(4, 5, (local) =>

@@ -234,7 +234,7 @@ class Twin {
         "function",
         "command",
         pytest.param("without a token", marks=needs_proc),
-        pytest.param("Java without a token", marks=needs_proc),
+        pytest.param("Java without a token", marks=[needs_proc, pytest.mark.long]),
     ],
 )
 def test_one_process_of_a_program_leads_and_another_takes_over(programs: Programs, kind: str) -> None:

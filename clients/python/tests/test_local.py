@@ -116,6 +116,7 @@ def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path
 
 
 @pytest.mark.agents
+@pytest.mark.long
 def test_make_worker_and_make_sweep_run_from_the_clone(programs: Programs, tmp_path: Path) -> None:
     example = str(ROOT / "hack/example")
     (tmp_path / "my sweep.py").write_text(

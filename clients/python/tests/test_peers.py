@@ -66,6 +66,7 @@ def has_company(program: Program) -> None:
     until("another peer", lambda: 0 < len(shards(program)) < 64)
 
 
+@pytest.mark.long
 def test_the_sample_divides_its_shards_among_running_programs(pair: list[Agent], start: Start) -> None:
     assert blocks("peers.md", "python")[0] == SAMPLE
     first = start(pair[0])

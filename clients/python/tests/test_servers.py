@@ -144,8 +144,8 @@ def leading_at(agent: Agent, pair: Cluster, log: Path) -> int | None:
     ("host", "options"),
     [
         ("uvicorn", ""),
-        ("gunicorn", ""),
-        ("manage.py", ""),
+        pytest.param("gunicorn", "", marks=pytest.mark.long),
+        pytest.param("manage.py", "", marks=pytest.mark.long),
         pytest.param("uvicorn", "--workers=1", marks=pytest.mark.long),
         pytest.param("uvicorn", "--reload", marks=pytest.mark.long),
         pytest.param("gunicorn", "--preload", marks=pytest.mark.long),

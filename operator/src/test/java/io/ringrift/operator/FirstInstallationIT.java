@@ -12,11 +12,13 @@ import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** For up to 30 s after a CRD is installed, OpenShift's rule for owners does not know its kind. */
 @ExtendWith(SharedKubeApi.class)
+@Tag("long")
 class FirstInstallationIT {
     @Test
     void anOwnerOfAnUnknownKindIsATemporaryRefusal(KubeApi api) {

@@ -10,12 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A write that a webhook holds ends a reconciliation early, in the record step or in the act step. */
 @ExtendWith(SharedKubeApi.class)
+@Tag("long")
 class HeldWritesIT {
     /** The API server gives up on the webhook after 30 s. */
     private static final Duration WHILE_IT_HANGS = Duration.ofSeconds(28);

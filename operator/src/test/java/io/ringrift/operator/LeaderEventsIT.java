@@ -10,6 +10,7 @@ import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -54,6 +55,7 @@ class LeaderEventsIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aFirstWriteIsRecordedThoughNoAgentIsAskedAnyMore(KubeApi api) {
         String namespace = api.newNamespace();

@@ -116,6 +116,7 @@ class NetworkPoliciesIT {
         }
     }
 
+    @Tag("long")
     @Test
     void adoptedPodsGetAPolicyOnlyWhileTheyAreIsolatedAndItOpensNothingOfTheirOwners() {
         var adopted = Map.of(Labels.CLUSTER, "demo", "app", "web");

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The operator is upgraded before its CRDs. This changes CRDs, so it has an API server of its own. */
+@Tag("long")
 class OutdatedCrdIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

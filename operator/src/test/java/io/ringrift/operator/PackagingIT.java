@@ -9,6 +9,7 @@ import io.ringrift.operator.testing.SharedKubeApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class PackagingIT {
                 .isNotNull();
     }
 
+    @Tag("long")
     @Test
     void aParentChartSwitchesTheOperatorOnAndOff(KubeApi api, @TempDir Path parent) throws IOException {
         Files.writeString(parent.resolve("Chart.yaml"), """

@@ -232,6 +232,7 @@ class ReleaseHealthIT {
         assertThat(pods("next")).hasSize(1);
     }
 
+    @Tag("long")
     @Test
     void aReleaseOfZeroReplicasSucceedsUnlessItWouldLoseTheState() throws IOException {
         String spec = "stage: 4, consensus: {voters: 1, voterNames: [demo-0]}, rollout: {verify: 0s}, " + transport();

@@ -429,6 +429,7 @@ class RolloutIT {
         }
     }
 
+    @Tag("long")
     @Test
     void theAnnotationHoldsHurriesAndGivesUp() {
         String namespace = api.newNamespace();

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * interval would bring it.
  */
 @ExtendWith(SharedKubeApi.class)
+@Tag("long")
 class SpecEditRaceIT {
     private static final int EDITS = Integer.getInteger("ringrift.race.edits", 1_000);
     private static final long SEED = Long.getLong("ringrift.seed", 0);

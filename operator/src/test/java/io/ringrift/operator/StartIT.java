@@ -191,6 +191,7 @@ class StartIT {
         }
     }
 
+    @Tag("long")
     @Test
     void anEphemeralStateResumesWithTheRecoveryGenerationThatItHasReached() {
         String spec = "{stage: 4, replicas: 3, ephemeralState: true, rollout: {verify: 0s}%s}";

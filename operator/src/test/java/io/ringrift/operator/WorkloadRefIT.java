@@ -266,6 +266,7 @@ class WorkloadRefIT {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             defaulted | {}                    |                                 | 0

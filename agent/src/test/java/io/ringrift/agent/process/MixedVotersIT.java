@@ -26,6 +26,7 @@ class MixedVotersIT {
     private int generation;
 
     /** n-0 chooses the founders. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"n-0", "n-1"})
     void aReleasedLeaderRemovesTheOthersAndAddsThemAgain(String released) {

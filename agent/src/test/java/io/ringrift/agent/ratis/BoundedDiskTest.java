@@ -57,6 +57,7 @@ class BoundedDiskTest {
         }
     }
 
+    @Tag("long")
     @Test
     void oneKeyCanBeWrittenForEver() throws Exception {
         write(400);

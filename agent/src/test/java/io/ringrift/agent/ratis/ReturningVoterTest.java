@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ReturningVoterTest {
+    @Tag("long")
     @Test
     void aLeaderThatWasElectedDuringARemovalCanAddThatVoterAgain(@TempDir Path root) throws IOException {
         try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {

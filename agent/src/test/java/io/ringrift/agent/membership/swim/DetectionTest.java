@@ -56,6 +56,7 @@ class DetectionTest {
     }
 
     /** The same bound in a cluster a hundred times as large; the long run takes more crashes. */
+    @Tag("long")
     @Test
     void aThousandMembers() {
         int crashes = Integer.getInteger("ringrift.swim.crashes", 10);

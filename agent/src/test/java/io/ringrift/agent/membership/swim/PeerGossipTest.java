@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class PeerGossipTest {
     private final Simulation simulation = new Simulation(Long.getLong("ringrift.seed", 0));
 
+    @Tag("long")
     @Test
     void fiveHundredPeersCostNothingAtRestAndLearnOfAChangeWithinTwoSeconds() {
         simulation.established(500);
