@@ -107,7 +107,11 @@ class StageZeroIT {
     @Test
     @Order(3)
     void answersOnThePodsLoopbackAddressAsTheGuideShows() {
-        var status = demo.agent("demo-2", "/status");
+        // Members that start at the same moment meet only at their next poll.
+        var status = await().atMost(FAILOVER)
+                .until(
+                        () -> demo.agent("demo-2", "/status"),
+                        shown -> shown.path("peers").size() == 4);
         var block = status.path("swim_raft");
 
         assertThat(block.path("membership_mode").asText()).isEqualTo("http");
@@ -128,7 +132,6 @@ class StageZeroIT {
 
         assertThat(status.path("node_id").asText()).isEqualTo("demo-2");
         assertThat(status.path("cluster").asText()).isEqualTo("default/demo");
-        assertThat(status.path("peers").size()).isEqualTo(4);
         assertThat(status.at("/leader/id").asText()).isEqualTo(demo.leader());
         assertThat(status.at("/leader/epoch").asLong()).isEqualTo(demo.epoch());
         assertThat(status.at("/config/refused").isNull()).isTrue();
