@@ -80,7 +80,8 @@ choose_cluster() {                                              # Faults below K
 prepare_tools() {                                               # prepare_tools LANES
   [[ "$1 " != *' python-unit '* ]] || "$ROOT/hack/python" interpreter || true
   [[ "$1 " != *' plugin '* ]] || "$ROOT/hack/plugin"
-  [[ "$1 " != *' operator '* ]] || "$ROOT/hack/plugin" gitops
+  # The lane lint-go compiles the same libraries, and needs only idle CPU for it.
+  [[ "$1 " != *' operator '* || "$1 " = *' lint-go '* ]] || "$ROOT/hack/plugin" gitops
 }
 
 # What the later lanes need and can be made beside the first ones. Each step does nothing when it is repeated.
@@ -88,7 +89,7 @@ prepare_images() {
   choose_cluster
   "$ROOT/hack/images"
   "$ROOT/hack/release" archives
-  [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || { "$KUBE" build; "$KUBE" policies; }
+  [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || "$KUBE" build
   if "$ROOT/hack/probe" history; then "$ROOT/hack/released" images; fi
   "$ROOT/hack/images" worker                                    # It is last, because it waits while Python's tests hold the virtual environment.
 }
@@ -169,7 +170,11 @@ lane_pods() {
   "$ROOT/hack/plugin"
   prepare_images
   [ -x "$ROOT/target/kubectl-ringrift" ] || report_skip "the plugin's tests need Go"
-  [ "$("$ROOT/hack/cluster" whose e2e)" = kube ] || report_skip "node faults and drains need e2e/kube; see: e2e/kube/kube probe"
+  if [ "$("$ROOT/hack/cluster" whose e2e)" = kube ]; then
+    "$KUBE" policies                                            # By now, lint-go has compiled its libraries on idle CPU.
+  else
+    report_skip "node faults and drains need e2e/kube; see: e2e/kube/kube probe"
+  fi
   trap '[ -n "${RINGRIFT_E2E_KEEP:-}" ] || "$ROOT/hack/cluster" down e2e' EXIT
   # The tests make a cluster by hack/cluster themselves; one that is given gets the images here.
   [ "$("$ROOT/hack/cluster" whose e2e)" != given ] || "$ROOT/hack/cluster" load e2e "$ROOT"/target/images/{agent,operator,helper}.tar
