@@ -13,9 +13,7 @@ import { LONG, TOKEN, until, withAgents } from "./agents.js";
 
 const SAMPLE = fileURLToPath(new URL("../../samples/http/lead.mjs", import.meta.url));
 const VOTERS = { RAFT_VOTERS: "n-0,n-1,n-2" };
-
-/** The short pause outlasts two election timeouts, and leaves the rest of the tolerance to the tests beside this one. */
-const PAUSES_MS = LONG ? Array(10).fill(500) : [320];
+const PAUSES_MS = Array(10).fill(500);
 
 /** One program for each agent, and the order in which their work started and stopped. */
 class Programs {
@@ -121,22 +119,22 @@ test("the HTTP loop is the one that the manual shows", async () => {
   assert.ok(quoted && (await readFile(SAMPLE, "utf8")).endsWith(quoted));
 });
 
-test("the HTTP loop works through a rise to stage 4 and a pause, and never beside its successor", () =>
-  withPrograms(async (programs, leader) => {
-    await programs.goToStage4();
-    const { epoch } = await leader.get("/leader");
-    for (const pause of PAUSES_MS) {
-      await sleep(1000);
-      leader.kill("SIGSTOP");
-      await sleep(pause);
-      leader.kill("SIGCONT");
-    }
-    await assertKeepsWorking(programs);
-    assert.equal((await leader.get("/leader")).epoch, epoch);
-    await programs.survivesFaults(leader);
-  }));
-
 if (LONG) {
+  test("the HTTP loop works through a rise to stage 4 and a pause, and never beside its successor", () =>
+    withPrograms(async (programs, leader) => {
+      await programs.goToStage4();
+      const { epoch } = await leader.get("/leader");
+      for (const pause of PAUSES_MS) {
+        await sleep(1000);
+        leader.kill("SIGSTOP");
+        await sleep(pause);
+        leader.kill("SIGCONT");
+      }
+      await assertKeepsWorking(programs);
+      assert.equal((await leader.get("/leader")).epoch, epoch);
+      await programs.survivesFaults(leader);
+    }));
+
   test("the HTTP loop works through a rollback to stage 0, and never beside its successor", () =>
     withPrograms(async (programs, leader) => {
       await programs.goToStage4();

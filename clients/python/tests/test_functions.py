@@ -120,6 +120,7 @@ def test_a_coroutine_that_blocks_keeps_its_work_and_is_named(
 
 
 @pytest.mark.parametrize("kind", ["def", "async def"])
+@pytest.mark.long
 def test_a_function_that_hangs_is_named_and_ends_the_worker(
     client: ringrift.Client, programs: Programs, work_type: str, kind: str
 ) -> None:
@@ -219,6 +220,7 @@ def job(work):
 """
 
 
+@pytest.mark.long
 def test_cancelling_ends_the_processes_of_a_function_but_no_shared_one(
     client: ringrift.Client, programs: Programs, work_type: str
 ) -> None:

@@ -132,6 +132,7 @@ def test_an_async_client_works_in_one_event_loop_after_another(programs):
     assert (program.wait(30), program.output()) == (0, "")
 
 
+@pytest.mark.long
 def test_a_function_that_holds_the_gil_goes_on(programs):
     source = "import ctypes\ndef start(c): ctypes.PyDLL(None).sleep(3); c.sleep(1.5); client.stop()"
     program = lead(programs, source, "fenced=True, name='stalls'")

@@ -50,6 +50,7 @@ def test_postponing_costs_no_attempt_and_a_day_is_a_day(client: ringrift.Client,
         assert 23.9 < (datetime.fromisoformat(f"{due}+00:00") - datetime.now(timezone.utc)) / timedelta(hours=1) <= 24
 
 
+@pytest.mark.long
 def test_a_job_that_has_timed_out_keeps_its_place_in_the_limit_until_it_stops(
     client: ringrift.Client, work_type: str
 ) -> None:

@@ -161,6 +161,7 @@ def lose_leadership(program: Program, cluster: Cluster) -> None:
         agent.send_signal(signal.SIGCONT)
 
 
+@pytest.mark.long
 def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(programs: Programs, cluster: Cluster) -> None:
     source = """
         calls = []
@@ -299,6 +300,7 @@ def test_the_manuals_scheduler_submits_one_item_in_each_period(
         assert sorted(submitted) == [f"{work_type}-{number}" for number in periods]
 
 
+@pytest.mark.long
 def test_a_command_outlasts_a_pause_and_its_cut_short_clean_up_is_an_error(
     programs: Programs, cluster: Cluster
 ) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 import ringrift
 
 from .programs import RINGRIFT, Programs, alive, all_end
@@ -45,6 +47,7 @@ def test_a_command_that_does_not_exist_claims_nothing(
     assert client.work.get(item.work_id).last_attempt == 0
 
 
+@pytest.mark.long
 def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, programs: Programs, work_type: str) -> None:
     worker = programs.run("trap '' TERM; sleep 600 & mark child $!; wait", "--grace=0.2")
     client.work.submit(work_type, timeout_seconds=8, max_attempts=1)

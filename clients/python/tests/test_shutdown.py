@@ -144,6 +144,7 @@ def test_work_goes_on_while_its_agent_restarts(tmp_path: Path) -> None:
 
 
 @pytest.mark.agents
+@pytest.mark.long
 def test_work_that_is_granted_while_its_worker_stops_returns_at_no_cost(tmp_path):
     def claim_waits():
         with urllib.request.urlopen(f"{cluster.urls}/metrics") as metrics:

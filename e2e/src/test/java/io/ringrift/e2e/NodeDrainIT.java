@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @OnKubernetes
 @Order(4)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class NodeDrainIT {
     private static final String TEMPLATE = "template: {spec: {containers: [{" + Fleet.WORKER + "}]}}";
     private static final int WORKERS = 6;
@@ -76,7 +77,6 @@ class NodeDrainIT {
         assertThat(fleet.events("WorkInterrupted")).isEmpty();
     }
 
-    @Tag("long")
     @Test
     @Order(1)
     void allNodesAreDrainedInTurnAndEveryJobRunsOnce() {
@@ -95,7 +95,6 @@ class NodeDrainIT {
                                         .get("cluster-autoscaler.kubernetes.io/safe-to-evict"))));
     }
 
-    @Tag("long")
     @Test
     @Order(2)
     void karpentersDrainWaitsForJobsUnlessTheNodeIsSpot() {
@@ -119,7 +118,6 @@ class NodeDrainIT {
         awaitInterruptionOf(warned);
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void aDrainEndsAtTheDeadlineEvenUnderABudgetThatKubernetesCannotCompute() {
@@ -146,7 +144,6 @@ class NodeDrainIT {
         awaitInterruptionOf(overdue);
     }
 
-    @Tag("long")
     @Test
     @Order(4)
     void podsOfAPoolThatIsDeletedInTheForegroundKeepTheirController() {

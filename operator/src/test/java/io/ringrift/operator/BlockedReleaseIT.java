@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -117,6 +118,7 @@ class BlockedReleaseIT {
         awaitReplacementOf(1);
     }
 
+    @Tag("long")
     @Test
     void noPodStartsFromZeroWhileTheConfigMapIsRefused() {
         cluster = new TestCluster(api.client(), namespace, "asleep").create("{stage: 0, replicas: 0}");

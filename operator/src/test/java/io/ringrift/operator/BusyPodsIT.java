@@ -80,6 +80,7 @@ class BusyPodsIT {
         assertThat(cluster.events("WorkInterrupted")).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void anOperatorWithoutItsLeaseLeavesTheCordonsOfItsSuccessor() {
         run(3, "{protect: true}");

@@ -75,6 +75,7 @@ class ChangesByHandIT {
     }
 
     /** By default, Argo CD applies with kubectl's own code. */
+    @Tag("long")
     @Test
     void thePrintedRollbackSurvivesArgoCd(@TempDir Path git) throws IOException {
         Path manifest = Files.writeString(git.resolve("demo.yaml"), manifest("stage: 4, replicas: 3"));

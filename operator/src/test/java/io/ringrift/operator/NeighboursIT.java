@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -47,6 +48,7 @@ class NeighboursIT {
         operator.close();
     }
 
+    @Tag("long")
     @Test
     void anApplicationOfTheSameNameStaysAsItIs() {
         Service shop = client.resource(service("shop")).create();

@@ -159,6 +159,7 @@ class TlsServerTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aNewCertificateIsShownWithoutARestartAndABadOneIsNot() {
         try (TestAgent agent = start()) {

@@ -117,6 +117,7 @@ class JavaClientIT {
         assertThat(client.members()).extracting(member -> member.state()).containsOnly("ALIVE");
     }
 
+    @Tag("long")
     @Test
     void workOfAWorkerThatDiedGoesToAnother() {
         RingRift client = client("n-0");

@@ -67,6 +67,7 @@ class JavaHostIT {
         hosts.forEach(host -> host.destroyForcibly().onExit().join());
     }
 
+    @Tag("long")
     @Test
     void tasksOutlastAPauseAndEndWithTheJvm() throws Exception {
         client.work().submit(NewWork.of("sleep").id("sleeps"));
@@ -151,6 +152,7 @@ class JavaHostIT {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTaskThatHasSeenTheStopFinishesItsCleanUp(boolean seesItBeforeTheInterrupt) {

@@ -259,6 +259,7 @@ class JavaSweepIT {
         }
     }
 
+    @Tag("long")
     @Test
     void theLogSaysWhyNothingArrives() {
         Sweep sweep = queue.sweep("broken").name("broken").options(work -> work.retryAfter(AgentCluster.PATIENCE));

@@ -107,6 +107,7 @@ class LeadIT {
         assertThat(List.of(next(), next())).contains("end " + first.nodeId()).anyMatch(it -> it.startsWith("start "));
     }
 
+    @Tag("long")
     @Test
     void theSuccessorWaitsForAnExecutorThatOutlivesTheTask() throws Exception {
         AgentProcess agent = start(new AgentCluster(root, 1, Map.of()));

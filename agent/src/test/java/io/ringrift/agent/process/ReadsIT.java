@@ -48,6 +48,7 @@ class ReadsIT {
         }
     }
 
+    @Tag("long")
     @Test
     @Tag("root")
     void readsGoOnWhileTheDisksAreFull() throws Exception {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unprivileged agents on their workload's volume, which is mounted as in a pod with the fsGroup 999. */
 @Tag("root")
+@Tag("long")
 class RefusingDiskIT {
     private static final String NO_BLOCKS = "! cat /dev/zero >> volume/other";
     private static final String NO_INODES =
@@ -68,7 +69,6 @@ class RefusingDiskIT {
     }
 
     /** Agents stored such promises before commit 0072eab. */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {NO_BLOCKS, NO_INODES})
     void aPromiseWithoutPaddingIsOverwrittenOnAFullVolume(String fill) throws Exception {
@@ -83,7 +83,6 @@ class RefusingDiskIT {
     }
 
     /** Agents stored such logs before commit 0072eab. */
-    @Tag("long")
     @Test
     void aLogThatItsGroupCouldNotWriteSurvivesAChangeOfOwner() throws Exception {
         start(AgentCluster.THREE_VOTERS);
@@ -98,7 +97,6 @@ class RefusingDiskIT {
         assertThat(leader().output()).doesNotContain("The data directory of");
     }
 
-    @Tag("long")
     @Test
     void aVoterThatCouldNotStoreAVoteSaysSoUntilItsAdviceIsFollowed() throws Exception {
         start(AgentCluster.THREE_VOTERS);
@@ -120,7 +118,6 @@ class RefusingDiskIT {
         requireVote(follower);
     }
 
-    @Tag("long")
     @Test
     void aHealthyMemberNamesTheReadOnlyOnesThatPreventAnElection() throws Exception {
         start(BULLY);
@@ -143,7 +140,6 @@ class RefusingDiskIT {
         cluster.awaitLeader();
     }
 
-    @Tag("long")
     @Test
     void aVoterThatRestartsOnAFullVolumeIsReady() throws Exception {
         start(AgentCluster.THREE_VOTERS);
@@ -159,7 +155,6 @@ class RefusingDiskIT {
         requireVote(follower);
     }
 
-    @Tag("long")
     @Test
     void aVoterWhoseDirectoryIsEmptiedRejoinsByItself() throws Exception {
         start(AgentCluster.THREE_VOTERS);
@@ -173,7 +168,6 @@ class RefusingDiskIT {
         assertThat(follower.output()).doesNotContain("nearly full");
     }
 
-    @Tag("long")
     @Test
     void aVoterWhoseMountWasDeletedRejoinsWithANewPod() throws Exception {
         start(AgentCluster.THREE_VOTERS);

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,6 +116,7 @@ class WorkIT {
         }
     }
 
+    @Tag("long")
     @Test
     void whoWaitsWritesNothingToTheLogAndEachGetsAPieceOfWhatComes() throws Exception {
         int each = 300;

@@ -61,6 +61,7 @@ class AbstainTest {
     }
 
     /** So the host starts it again; see RaftHost. */
+    @Tag("long")
     @Test
     void whoHearsNoLeaderWhileItAbstainsStandsOnlyWhenItIsStartedAgain() throws IOException {
         PeerId first = group.awaitLeader();

@@ -51,6 +51,7 @@ class NewcomerTest {
         group.close();
     }
 
+    @Tag("long")
     @Test
     void aBusyLeaderGivesUpASilentNewcomer() {
         var added = group.peers.get(leader).reconfigure(VOTERS, FOUR).toCompletableFuture();

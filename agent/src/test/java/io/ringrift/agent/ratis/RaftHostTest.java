@@ -81,6 +81,7 @@ class RaftHostTest {
         assertThat(next()).isEqualTo("started");
     }
 
+    @Tag("long")
     @Test
     void aPeerThatIsStartedAgainAbstainsLikeTheOneBefore() throws Exception {
         start(RaftRole.LEADER);

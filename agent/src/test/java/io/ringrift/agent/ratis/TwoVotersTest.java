@@ -62,6 +62,7 @@ class TwoVotersTest {
                 .until(() -> group.peers.get(leader).report().previousVoters().isEmpty());
     }
 
+    @Tag("long")
     @Test
     void itAlsoLeadsIfTheRemovalHasReachedOnlyTheOthersDisk() throws IOException {
         Path disk = group.directory(leader).root();

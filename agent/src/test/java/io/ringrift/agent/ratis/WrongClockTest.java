@@ -52,6 +52,7 @@ class WrongClockTest {
     }
 
     /** Its last entry is as old as the silence; the locks that it grants would end when another leads, who knows better. */
+    @Tag("long")
     @Test
     void aVoterThatStartedWhileNobodyWroteKnowsTheTimeWhenItLeads() throws Exception {
         try (RealPeers group = new RealPeers(
