@@ -1,4 +1,4 @@
-"""The measurements of bench/store. Each prints rows of its table, or one time for a summary."""
+"""The measurements of bench/store. Each prints its samples as a line of JSON, and `summary` makes a table of those."""
 
 import base64
 import http.client
@@ -6,7 +6,6 @@ import json
 import os
 import random
 import signal
-import statistics
 import sys
 import time
 from collections.abc import Callable
@@ -55,18 +54,14 @@ def result(size: int) -> str:
     return base64.b64encode(random.randbytes(size * 3 // 4)).decode()
 
 
-def show(store: str, what: str, value: str) -> None:
-    print(f"| {store} | {what} | {value} |", flush=True)
+def show(store: str, what: str, *samples: float) -> None:
+    print(json.dumps([what, store, samples]))
 
 
 def timed(action: Callable[[], object]) -> float:
     began = time.perf_counter()
     action()
     return (time.perf_counter() - began) * 1000
-
-
-def spread(times: list[float]) -> str:
-    return f"{statistics.median(times):.2f} / {statistics.quantiles(times, n=100)[98]:.1f} / {max(times):.0f}"
 
 
 def fill(store: str, agent: Agent, first: str, end: str, size: str) -> None:
@@ -77,13 +72,14 @@ def fill(store: str, agent: Agent, first: str, end: str, size: str) -> None:
         while agent.work(max(1, min(32, 900_000 // int(size))), int(size)):
             pass
     rate = (int(end) - int(first)) / (time.monotonic() - began)
-    show(store, "jobs a second while it fills; elections", f"{rate:.0f}; {(agent.epoch() - epoch) // 2}")
+    show(store, "jobs a second while it fills", rate)
+    show(store, "elections while it fills", (agent.epoch() - epoch) // 2)
 
 
 def reads(store: str, agent: Agent) -> None:
     kept = agent.ask("GET", f"/work/stats?type={TYPE}")["completed"]
     newest = int(agent.ask("GET", "/work?order=newest&limit=1&brief=true")["items"][0]["work_id"].split("-")[1])
-    show(store, "items kept", str(kept))
+    show(store, "items kept", kept)
     paths: dict[str, Callable[[], str]] = {
         "one item": lambda: f"/work/{TYPE}-{newest - random.randrange(kept)}",
         "a page of 100": lambda: f"/work?limit=100&after={TYPE}-{newest - random.randrange(kept)}",
@@ -95,7 +91,7 @@ def reads(store: str, agent: Agent) -> None:
     }
     for what, path in paths.items():
         times = [timed(lambda: agent.ask("GET", path())) for _ in range(200)]  # noqa: B023
-        show(store, f"ms for {what}: p50 / p99 / max", spread(times))
+        show(store, f"ms for {what}", *times)
 
 
 def writes(store: str, agent: Agent, size: str) -> None:
@@ -107,19 +103,18 @@ def writes(store: str, agent: Agent, size: str) -> None:
         agent.work(1, int(size))
         agent.ask("GET", f"/work/{item['work_id']}")
 
-    # So many jobs fill the log several times, so the times include snapshots.
     epoch = agent.epoch()
-    times = [(timed(put), timed(job)) for _ in range(5000)]
-    show(store, "ms for a key's write: p50 / p99 / max", spread([pair[0] for pair in times]))
-    show(store, "ms for a single job: p50 / p99 / max", spread([pair[1] for pair in times]))
-    show(store, "elections meanwhile", str((agent.epoch() - epoch) // 2))
+    times = [(timed(put), timed(job)) for _ in range(200)]
+    show(store, "ms for a key's write", *(pair[0] for pair in times))
+    show(store, "ms for a single job", *(pair[1] for pair in times))
+    show(store, "elections during writes", (agent.epoch() - epoch) // 2)
 
 
 def failover(store: str, agent: Agent, pid: str) -> None:
     for _ in range(200):
         agent.ask("PUT", "/kv/key", {"value": 1})
     os.kill(int(pid), signal.SIGKILL)
-    print(timed(lambda: agent.ask("PUT", "/kv/key", {"value": 2})))
+    show(store, "ms from a kill to a write", timed(lambda: agent.ask("PUT", "/kv/key", {"value": 2})))
 
 
 def restart(store: str, agent: Agent) -> None:
@@ -130,16 +125,30 @@ def restart(store: str, agent: Agent) -> None:
                 return
             time.sleep(0.02)
 
-    print(timed(wait))
+    show(store, "ms until a restarted voter has caught up", timed(wait))
 
 
-def summary(store: str, agent: Agent, what: str, file: str) -> None:
-    times = [float(line) for line in Path(file).read_text().split()]
-    quartiles = " / ".join(f"{value:.0f}" for value in statistics.quantiles(times))
-    show(store, f"{what}: p25 / p50 / p75 / max", f"{quartiles} / {max(times):.0f}")
+def memory(store: str, agent: Agent, pid: str) -> None:
+    status = Path(f"/proc/{pid}/status").read_text()
+    show(store, "MiB resident at the leader", int(status.partition("VmHWM:")[2].split()[0]) // 1024)
+
+
+def summary(file: str) -> None:
+    rows: dict[str, dict[str, list[float]]] = {}
+    for what, store, samples in map(json.loads, Path(file).read_text().splitlines()):
+        rows.setdefault(what, {}).setdefault(store, []).extend(samples)
+    print("| what | store | n | p25 | p50 | p75 | p99 | max |", "|---" * 8 + "|", sep="\n")
+    for what, stores in rows.items():
+        for store, values in stores.items():
+            values.sort()
+            ranked = [values[(len(values) * percent - 1) // 100] for percent in (25, 50, 75, 99, 100)]
+            print(f"| {what}", store, len(values), *(round(value, 2) for value in ranked), sep=" | ", end=" |\n")
 
 
 if __name__ == "__main__":
-    MEASURES: list[Callable[..., None]] = [fill, reads, writes, failover, restart, summary]
-    name, label, address, *rest = sys.argv[1:]
-    {measure.__name__: measure for measure in MEASURES}[name](label, Agent(address), *rest)
+    MEASURES: list[Callable[..., None]] = [fill, reads, writes, failover, restart, memory]
+    if sys.argv[1] == "summary":
+        summary(sys.argv[2])
+    else:
+        name, label, address, *rest = sys.argv[1:]
+        {measure.__name__: measure for measure in MEASURES}[name](label, Agent(address), *rest)
