@@ -2,7 +2,6 @@ package io.ringrift.agent.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The JVM flags of the agent's image. */
@@ -10,7 +9,7 @@ final class ImageFlags {
     private ImageFlags() {}
 
     static List<String> withoutCache() throws IOException {
-        return Files.readAllLines(Path.of("../images/agent.jvm")).stream()
+        return Files.readAllLines(AgentProcess.jar().resolveSibling("../../images/agent.jvm")).stream()
                 .filter(line -> line.startsWith("-") && !line.startsWith("-XX:AOTCache="))
                 .toList();
     }
