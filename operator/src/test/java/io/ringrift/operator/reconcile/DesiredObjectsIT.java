@@ -68,9 +68,10 @@ class DesiredObjectsIT {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void everySampleIsTakenWithoutAnUnknownField(Path sample) throws Exception {
+    void everySampleIsTakenWithoutAnUnknownField(Path sample, KubeApi api) throws Exception {
         var resource = Serialization.unmarshal(clusterOf(sample), GenericKubernetesResource.class);
-        String path = "/apis/ringrift.io/v1alpha1/namespaces/" + namespace
+        // Another test stores the samples in the shared namespace.
+        String path = "/apis/ringrift.io/v1alpha1/namespaces/" + api.newNamespace()
                 + "/ringriftclusters?fieldValidation=Strict&dryRun=All";
 
         assertThat(client.raw(path, "POST", Serialization.asJson(resource))).contains("RingRiftCluster");
