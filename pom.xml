@@ -30,36 +30,36 @@
     <!-- The one place where a version stands. Quarkus, QOSDK, JOSDK and Fabric8 go together: docs/internals/adr/0002-java-stack.md. -->
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
-    <vertx.version>5.2.3</vertx.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <vertx.version>5.2.4</vertx.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>
     <!-- Newer releases than Quarkus brings. Remove each of these four when it has caught up. -->
     <operator.netty.version>4.1.142.Final</operator.netty.version>
-    <operator.vertx.version>4.5.36</operator.vertx.version>
+    <operator.vertx.version>4.5.38</operator.vertx.version>
     <operator.micrometer.version>1.16.9</operator.micrometer.version>
     <operator.brotli4j.version>1.24.0</operator.brotli4j.version>
     <!-- Of the operator and the Java client. -->
-    <jackson.version>2.21.9</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <!-- The Java client is tested beside it, as in Spring Boot 4. -->
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <helm-java.version>0.0.21</helm-java.version>
     <opentelemetry-javaagent.version>2.34.0</opentelemetry-javaagent.version>
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
-    <record-builder.version>47</record-builder.version>
+    <record-builder.version>52</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <junit.version>6.0.3</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <!-- Version 3 needs Jackson 3. -->
-    <json-schema-validator.version>2.0.1</json-schema-validator.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- 1.10 prints text that is no test result into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <elytron.version>2.6.5.Final</elytron.version>
+    <elytron.version>2.9.4.Final</elytron.version>
     <!-- For the agent's tests. -->
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
 
     <!-- What needs more than a JDK, or minutes, runs in a lane of hack/test, or when it is named by -Dtest or -Dit.test. -->
     <excludedGroups>long,simulation,releases,root</excludedGroups>
@@ -70,20 +70,21 @@
     <!-- The flags of the tests' JVMs. Most tests end before the optimizing compiler pays off. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
 
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.6</surefire-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
-    <dependency-plugin.version>2.8</dependency-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
-    <build-helper-plugin.version>3.6.2</build-helper-plugin.version>
-    <flatten-plugin.version>1.7.3</flatten-plugin.version>
+    <build-helper-plugin.version>3.9.1</build-helper-plugin.version>
+    <flatten-plugin.version>1.10.2</flatten-plugin.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <proguard.version>7.10.0</proguard.version>
-    <spotless-plugin.version>3.11.0</spotless-plugin.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
 
@@ -222,6 +223,26 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${enforcer-plugin.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>RingRift needs Maven 3.10 or later, but this is ${maven.version}. Run ./mvnw, which downloads it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

@@ -120,10 +120,23 @@ find_jdk() {                                                    # exports JAVA_H
     die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it"
 }
 
-find_maven() {                                                  # sets MAVEN: this machine's if Quarkus accepts it, else the wrapper
+own_python() {                                                  # prints the directory of a Python that runs wherever it is copied to
+  local prefix=$CACHE/python-$PYTHON_VERSION
+  if ! use_cached python && conda_install "$prefix" "python=$PYTHON_VERSION" pip; then echo "$prefix"; return; fi
+  use_download python && dirname "${PATH%%:*}"
+}
+
+compiles_c23() { cc -std=c23 -fsyntax-only -x c - <<<'#include <stdio.h>' 2>/dev/null; }
+
+find_cc() {                                                     # puts a C compiler on the PATH; installs a missing one
+  compiles_c23 || { conda_install "$CACHE/gcc-16" gcc=16 && export PATH=$CACHE/gcc-16/bin:$PATH && compiles_c23; } ||
+    die "needs a compiler for C23 as cc, such as GCC 16, or micromamba, mamba or conda to install one"
+}
+
+find_maven() {                                                  # sets MAVEN: this machine's if it is 3.10 or a later 3.x, else the wrapper
   [ -z "$MAVEN" ] || return 0
   case $(command mvn -B -v 2>/dev/null) in
-    *'Apache Maven 3.8.'[6-9]* | *'Apache Maven 3.9.'*) MAVEN=$(type -P mvn) ;;
+    *'Apache Maven 3.'[1-9][0-9].*) MAVEN=$(type -P mvn) ;;
     *) MAVEN=$MVNW ;;
   esac
 }

@@ -94,6 +94,22 @@
         <artifactId>native-osx-aarch64</artifactId>
         <version>${operator.brotli4j.version}</version>
       </dependency>
+      <!-- Quarkus would give Elytron's certificate builder the parts of another release. -->
+      <dependency>
+        <groupId>org.wildfly.security</groupId>
+        <artifactId>wildfly-elytron-asn1</artifactId>
+        <version>${elytron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.wildfly.security</groupId>
+        <artifactId>wildfly-elytron-x500</artifactId>
+        <version>${elytron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.wildfly.security</groupId>
+        <artifactId>wildfly-elytron-x500-cert-util</artifactId>
+        <version>${elytron.version}</version>
+      </dependency>
       <!-- Without kinds that neither the operator nor JOSDK ever reads: the client looks at every kind that is there when it starts, and keeps it. -->
       <dependency>
         <groupId>io.fabric8</groupId>

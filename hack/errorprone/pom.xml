@@ -10,7 +10,7 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.53.0</version>
+      <version>2.54.0</version>
     </dependency>
   </dependencies>
 </project>

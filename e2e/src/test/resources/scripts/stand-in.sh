@@ -19,7 +19,7 @@ case "$name ${1:-}" in
   'uname -s') echo Darwin ;;
   'uname -m') echo arm64 ;;
   'mvn -B')
-    [ "$2" != -v ] || { echo 'Apache Maven 3.9.16'; exit; }
+    [ "$2" != -v ] || { echo 'Apache Maven 3.10.3'; exit; }
     for module in agent operator; do
       mkdir -p "$module/target"
       echo jar >"$module/target/ringrift-$module.jar"
