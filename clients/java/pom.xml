@@ -11,11 +11,6 @@
   <name>RingRift client</name>
   <description>Leadership, members, locks, keys and work of a RingRift cluster for programs in Java.</description>
 
-  <properties>
-    <!-- For its users, who may be on an older Java than the agent. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
@@ -13,7 +13,7 @@
   <description>A Spring Boot service with a leader, peers and a key. RingRift's docs/use/java.md explains it.</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <ringrift.version>0.12.0</ringrift.version>
   </properties>
 

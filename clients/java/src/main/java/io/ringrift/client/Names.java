@@ -70,7 +70,7 @@ final class Names {
             if (names.size() > 1) {
                 Log.write(
                         Level.WARNING,
-                        "The prefix '" + prefix + "' spans " + names.size() + " sweeps, among them " + names.get(0)
+                        "The prefix '" + prefix + "' spans " + names.size() + " sweeps, among them " + names.getFirst()
                                 + " and " + names.get(1) + ". To select one, use inSweep(name) or the filter 'sweep'.");
             }
         } catch (RingRiftException unanswered) {

@@ -19,16 +19,10 @@ final class ProgressLine {
         this.shown = shown;
     }
 
-    /** Java 22 to 24 have a console even without a terminal, and only they and later ones can be asked. */
-    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal on the other versions.
+    @SuppressWarnings("SystemConsoleNull") // Since Java 25, it is null again without a terminal.
     static boolean isTerminal() {
         Console console = System.console();
-        try {
-            return console != null
-                    && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException olderJava) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     synchronized void count(WorkItem item) {
