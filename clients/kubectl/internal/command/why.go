@@ -145,8 +145,7 @@ func inquire(ctx context.Context, server *kube.Server, r *cluster.Resource, pods
 
 // firstOf is the first problem of several: one is enough to act on.
 func firstOf(err error) error {
-	var known *problem.Problem
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*problem.Problem](err); ok {
 		return known
 	}
 	return err

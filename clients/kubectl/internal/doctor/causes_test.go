@@ -53,9 +53,9 @@ func exited(container string, code int32, reason string) func(*Facts) {
 		}
 		end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: reason, FinishedAt: metav1.NewTime(now)}}
 		f.Snapshot.Pods[1] = cluster.DescribePod(&corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "demo-1"},
-			Spec:       corev1.PodSpec{NodeName: "b"},
-			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: container, RestartCount: 3, LastTerminationState: end}}},
+			Name:   "demo-1",
+			Spec:   corev1.PodSpec{NodeName: "b"},
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: container, RestartCount: 3, LastTerminationState: end}}},
 		})
 	}
 }

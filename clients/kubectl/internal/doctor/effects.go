@@ -15,7 +15,7 @@ func Effects(seen show.Snapshot, stage int) []Finding {
 	if r.Status.Stage == nil || stage >= *r.Status.Stage {
 		return effectsOfRaising(r, stage)
 	}
-	e := &examination{Facts: Facts{Snapshot: seen, Stage: stage}, resource: r}
+	e := &examination{Snapshot: seen, Stage: stage, resource: r}
 	from, to := r.RunningModes(), r.ModesAt(stage)
 	if from == to {
 		e.find(0, Warning, "no effect", fmt.Sprintf("The modes in the spec override the stage, so the cluster keeps running %s and %s", to.MembershipWords(), to.ConsensusWords()),

@@ -92,8 +92,7 @@ func (a *Agent) Do(ctx context.Context, method, path string, body io.Reader) (io
 	}
 	response, err := a.client.Do(request)
 	if err != nil {
-		var wrapped *url.Error
-		if errors.As(err, &wrapped) {
+		if wrapped, ok := errors.AsType[*url.Error](err); ok {
 			err = wrapped.Err
 		}
 		return nil, a.server.explainAgent(a.Member, err)

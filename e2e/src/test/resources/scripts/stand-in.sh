@@ -48,7 +48,7 @@ case "$name ${1:-}" in
   'kind delete') rm -f "$HOME/containers" "$HOME/stopped" ;;
   'kind version') version 'kind v0.31.0' ;;
   'helm version') version v4.0.0 ;;
-  'go env') if [ "$2" = GOTOOLCHAIN ]; then cat "$HOME/toolchain" 2>/dev/null || echo auto; else version go1.26.8; fi ;;
+  'go env') if [ "$2" = GOTOOLCHAIN ]; then cat "$HOME/toolchain" 2>/dev/null || echo auto; else version go1.27.5; fi ;;
   'go install') mkdir -p "$GOBIN"; ln -s "$0" "$GOBIN/kind" ;;
   'go build') touch "$(value_of -o "$@")" ;;
   'micromamba create')

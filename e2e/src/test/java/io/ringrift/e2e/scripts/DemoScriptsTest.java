@@ -340,7 +340,7 @@ class DemoScriptsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"go1.25.3, local, 1", "go1.25.3, auto, 0", "go1.26.0, local, 0"})
+    @CsvSource({"go1.26.8, local, 1", "go1.26.8, auto, 0", "go1.27.0, local, 0"})
     void downloadsGoIfTheInstalledOneCannotBuildThePlugin(String version, String toolchain, int downloads)
             throws IOException {
         install("go");
