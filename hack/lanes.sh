@@ -19,7 +19,6 @@ unit             any    classes
 unit-slow        any    classes
 spring-boot      any    classes
 python-unit      any    python
-python-versions  any    python-versions
 smoke            quiet  jars python
 operator-smoke   quiet  jars released-api-server helm
 plugin           any    go
@@ -38,7 +37,7 @@ pods-oldest      alone  jars kube helm prometheus
 '
 QUICK_LANES='lint-page unit python-unit smoke operator-smoke plugin'
 CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit unit-slow python-unit plugin'
-LONG_LANES='spring-boot python-versions search operator-oldest pods-oldest'
+LONG_LANES='spring-boot search operator-oldest pods-oldest'
 
 # Kubernetes' programs, which live for minutes here, collect their garbage less often: a fifth of the API server's processor time.
 export GOGC=${GOGC:-400}
@@ -119,7 +118,6 @@ lane_unit() { unit_tests simulation,slow; }
 lane_unit_slow() { unit_tests simulation -Dgroups=slow; }
 lane_spring_boot() { "$ROOT/hack/java-client" sample package "${CLASSPATHS[@]}"; "$ROOT/hack/lint" sample; }
 lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long' --numprocesses 3 --dist worksteal; }
-lane_python_versions() { "$ROOT/hack/python" versions; }
 lane_smoke() { "$ROOT/hack/python" marked smoke; }
 
 lane_operator_smoke() {

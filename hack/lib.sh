@@ -7,6 +7,7 @@ ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 CACHE=${RINGRIFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift}         # outlives `make clean`: container storage, tools
 KUBE=$ROOT/e2e/kube/kube
 KIND_VERSION=v0.31.0 KIND_NODE=kindest/node:v1.34.3             # The notes of each release of kind list its nodes.
+PYTHON_VERSION=3.15
 MVNW=$ROOT/mvnw MAVEN=
 KUBE_HOME=${RINGRIFT_KUBE_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-kube}
 VERSION=$(sed -n 's#.*<version>\(.*\)</version>.*#\1#p' "$ROOT/pom.xml" | head -n 1)
@@ -124,13 +125,6 @@ own_python() {                                                  # prints the dir
   local prefix=$CACHE/python-$PYTHON_VERSION
   if ! use_cached python && conda_install "$prefix" "python=$PYTHON_VERSION" pip; then echo "$prefix"; return; fi
   use_download python && dirname "${PATH%%:*}"
-}
-
-compiles_c23() { cc -std=c23 -fsyntax-only -x c - <<<'#include <stdio.h>' 2>/dev/null; }
-
-find_cc() {                                                     # puts a C compiler on the PATH; installs a missing one
-  compiles_c23 || { conda_install "$CACHE/gcc-16" gcc=16 && export PATH=$CACHE/gcc-16/bin:$PATH && compiles_c23; } ||
-    die "needs a compiler for C23 as cc, such as GCC 16, or micromamba, mamba or conda to install one"
 }
 
 find_maven() {                                                  # sets MAVEN: this machine's if it is 3.10 or a later 3.x, else the wrapper

@@ -24,10 +24,10 @@ jobs:
           - unit-slow python released-clients
           - operator
           - pods
-          - spring-boot python-versions search operator-oldest
+          - spring-boot search operator-oldest
           - pods-oldest
         exclude:
-          - lanes: ${{ !inputs.target && 'spring-boot python-versions search operator-oldest' || '' }}
+          - lanes: ${{ !inputs.target && 'spring-boot search operator-oldest' || '' }}
           - lanes: ${{ !inputs.target && 'pods-oldest' || '' }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.target && 300 || 90 }}

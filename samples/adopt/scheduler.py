@@ -32,7 +32,7 @@ def get(url: str) -> Any:
     try:
         with HTTP.open(url, timeout=1) as response:
             return json.load(response)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return None
 
 

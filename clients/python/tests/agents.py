@@ -13,9 +13,7 @@ import urllib.request
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
@@ -48,7 +46,7 @@ def free_ports(count: int) -> list[int]:
     return found
 
 
-def until(what: str, holds: Callable[[], T | None], seconds: float = 60) -> T:
+def until[T](what: str, holds: Callable[[], T | None], seconds: float = 60) -> T:
     """Waits until something is true, and answers it."""
     end = time.monotonic() + seconds
     while True:
@@ -110,7 +108,7 @@ class Agent:
         try:
             with urllib.request.urlopen(self.url + path, timeout=2) as response:
                 return json.load(response)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
 
 

@@ -122,7 +122,7 @@ def process_state(pid: int) -> str:
         state = subprocess.run(["ps", "-o", "stat=", "-p", str(pid)], capture_output=True, text=True).stdout
         os.kill(pid, 0)
         return state.strip()[:1] or "?"
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return "X"
 
 

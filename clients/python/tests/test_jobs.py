@@ -7,7 +7,7 @@ import re
 import sys
 import threading
 import types
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -24,7 +24,7 @@ def test_a_delay_is_kept_or_refused_by_name(kind) -> None:
         return Outcome.of_error(kind("quota", after=after), stopping=False)
 
     assert [outcome(after).pause for after in (86_400, timedelta(days=30), "60", -1)] == [86_400, 2_592_000, 60, 0]
-    assert 86_000 < outcome(datetime.now(timezone.utc) + timedelta(days=1)).pause <= 86_400
+    assert 86_000 < outcome(datetime.now(UTC) + timedelta(days=1)).pause <= 86_400
     for after in (timedelta(days=31), "soon", float("nan"), datetime.now()):
         assert outcome(after).kind == "failed"
         assert outcome(after).error.startswith(f"{kind.__name__}(after=")
@@ -47,7 +47,7 @@ def test_postponing_costs_no_attempt_and_a_day_is_a_day(client: ringrift.Client,
     assert "no input yet" in item.pending_message
     for item in (postponed, retried):
         due = re.search(r"\d{4}-[\d-]+T[\d:]+", client.work.get(item.work_id).pending_message)[0]
-        assert 23.9 < (datetime.fromisoformat(f"{due}+00:00") - datetime.now(timezone.utc)) / timedelta(hours=1) <= 24
+        assert 23.9 < (datetime.fromisoformat(f"{due}+00:00") - datetime.now(UTC)) / timedelta(hours=1) <= 24
 
 
 @pytest.mark.long

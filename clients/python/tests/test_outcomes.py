@@ -10,7 +10,6 @@ import pprint
 import re
 import signal
 import subprocess
-import sys
 
 import pytest
 
@@ -21,9 +20,6 @@ from ringrift.worker.outcome import Outcome
 
 from .agents import until
 from .programs import working
-
-if sys.version_info < (3, 11):
-    from exceptiongroup import ExceptionGroup  # pytest installs this backport.
 
 
 @pytest.mark.parametrize(

@@ -145,7 +145,7 @@ def ask_anew(cluster, source: str, token: str | None, route: str) -> int | None:
     with connect(cluster, source) as connection:
         try:
             connection.connect()
-        except (ssl.SSLError, ConnectionError):
+        except ssl.SSLError, ConnectionError:
             return None
         return ask(connection, token, route)
 

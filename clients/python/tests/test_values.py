@@ -7,7 +7,7 @@ import subprocess
 import sys
 from collections import Counter
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -51,7 +51,7 @@ class Hostile(Exception):
     [
         ([math.nan, math.inf, -math.inf], ["NaN", "Infinity", "-Infinity"]),
         (Metrics(math.nan, Path("/m.pt")), {"loss": "NaN", "file": "/m.pt"}),
-        (datetime(2030, 1, 2, 3, tzinfo=timezone.utc), "2030-01-02T03:00:00+00:00"),
+        (datetime(2030, 1, 2, 3, tzinfo=UTC), "2030-01-02T03:00:00+00:00"),
         ({date(2030, 1, 2): timedelta(minutes=1.5)}, {"2030-01-02": 90}),
         ({Scalar(3): Scalar(math.nan), None: (1, 2), 0.5: True}, {"3": "NaN", "null": [1, 2], "0.5": True}),
         ([{3, 1, 2}, b"\xff", Phase.TRAIN, Decimal("1.10"), range(2)], [[1, 2, 3], "/w==", "train", "1.10", [0, 1]]),
@@ -175,7 +175,7 @@ def test_new_work_takes_what_people_write() -> None:
     item = ringrift.new_work("a", depends_on="prepare-7", timeout_seconds=1.5 * 3600, not_before=timedelta(hours=1))
 
     assert (item["depends_on"], encode(item["timeout_seconds"]), item["retry_seconds"]) == (["prepare-7"], b"5400", 5)
-    assert datetime.fromisoformat(item["not_before"]) > datetime.now(timezone.utc) + timedelta(minutes=30)
+    assert datetime.fromisoformat(item["not_before"]) > datetime.now(UTC) + timedelta(minutes=30)
     with pytest.raises(ValueError, match="timeout_seconds=inf: must be"):
         ringrift.new_work("a", timeout_seconds=math.inf)
 

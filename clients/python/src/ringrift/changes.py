@@ -10,7 +10,7 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import aclosing
 from dataclasses import dataclass, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import aiohttp
@@ -87,7 +87,7 @@ class ClusterFollower:
                 ):
                     async for change in changes:
                         yield change
-            except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
+            except (TimeoutError, RingRiftError, aiohttp.ClientError, OSError, ValueError) as error:
                 if self._is_refusal(error):
                     if self._token_refusal is not None:
                         raise self._token_refusal from None
@@ -105,7 +105,7 @@ class ClusterFollower:
         # Through Kubernetes, a cluster may only not exist yet.
         return isinstance(error, PermissionDenied if self._transport.settings.kube else ConfigurationError)
 
-    async def _read(self, content: aiohttp.StreamReader) -> AsyncGenerator[Leader | Member, None]:
+    async def _read(self, content: aiohttp.StreamReader) -> AsyncGenerator[Leader | Member]:
         self._agent = None
         compare_at = time.monotonic() + _MISSING_FOR if self._reported else math.inf
         unread = b""
@@ -175,7 +175,7 @@ class ClusterFollower:
         if self._missing != before:
             return []
         gone, self._missing = [self._reported.pop(node) for node in sorted(before)], set()
-        now = datetime.now(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        now = datetime.now(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
         return [replace(member, state="LEFT", since=now) for member in gone]
 
     async def _list(self) -> None:

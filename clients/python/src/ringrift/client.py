@@ -9,7 +9,7 @@ from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
 from datetime import timedelta
 from functools import partial
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import Any
 
 from . import handles
 from .aio import GRACE_SECONDS, AsyncClient, registering
@@ -29,8 +29,6 @@ from .work_queue import WorkQueue
 from .worker import Work
 from .worker.execution import Handler
 from .worker.startup import log_by_default, refuse_green_threads
-
-F = TypeVar("F", bound=Callable[[Work], Any])
 
 _Portal = Portal[AsyncClient]
 _Choose = Callable[[AsyncClient], AsyncClient]
@@ -153,7 +151,7 @@ class Client:
         """Every member, the leader, and then each change, without end. It waits until the agent has joined."""
         return Blocking(self._portal, _itself).each(lambda it: it.changes())
 
-    def peers(self) -> Generator[list[Peer], None, None]:
+    def peers(self) -> Generator[list[Peer]]:
         """Makes this pod a peer, and gives all peers, sorted by name, at first and after each change.
 
         The pod is a peer from the first read until the generator is dropped or closed, or the client is closed. A slow
@@ -259,7 +257,9 @@ class Client:
         """Ends all cordons of a node."""
         return self._portal.call(lambda it: self._choose(it).uncordon(node_id))
 
-    def worker(self, work_type: str, *, isolate: bool = False, keep_process: bool = False) -> Callable[[F], F]:
+    def worker[F: Callable[[Work], Any]](
+        self, work_type: str, *, isolate: bool = False, keep_process: bool = False
+    ) -> Callable[[F], F]:
         """Makes a function do the work of this type, in a thread, once `run` is called.
 
         :param isolate: run each item in the main thread of a new process, which is killed when it has to stop

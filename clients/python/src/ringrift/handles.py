@@ -222,7 +222,7 @@ def _close_at_exit() -> None:
     else:
         # Those threads may wait for the main thread's end, so it must not wait for them here.
         hooks.handles_threads.add(closer := threading.Thread(target=_close_after_host, daemon=False))
-        with suppress(RuntimeError):  # Python 3.12.0 to 3.12.2 start no thread now, so `atexit` has to close them.
+        with suppress(RuntimeError):  # If no thread can be started, `atexit` closes them.
             closer.start()
 
 

@@ -9,7 +9,7 @@ import random
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import suppress
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from .durations import to_seconds
 from .errors import NotFound, VersionConflict
@@ -18,8 +18,6 @@ from .model import KeyValue, Seconds, read
 from .portal import Blocking
 from .transport import Request, path_of_key
 from .values import as_stored
-
-T = TypeVar("T")
 
 _FIRST_PAUSE = 0.005
 _MAX_DOUBLINGS = 7
@@ -51,7 +49,7 @@ class AsyncKeys:
         written = (change.value async for change in self.changes(key) if change.key == key and change.version)
         try:
             return await asyncio.wait_for(anext(written), seconds)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             raise TimeoutError(f"Timed out after {seconds:g} s waiting for the key {key!r}.") from None
 
     async def put(self, key: str, value: Any, if_version: int | None = None) -> int:
@@ -61,7 +59,7 @@ class AsyncKeys:
         answer = await self._request("PUT", path_of_key(key), body=body)
         return int(answer["version"])
 
-    async def update(self, key: str, function: Callable[[Any], T | Awaitable[T]], default: Any = None) -> T:
+    async def update[T](self, key: str, function: Callable[[Any], T | Awaitable[T]], default: Any = None) -> T:
         """Replaces a key's value with `function(value)`, and returns that. The function may be an `async def`."""
         conflicts = 0
         while True:
@@ -148,7 +146,7 @@ class Keys:
         """
         return self._keys.call(lambda it: it.put(key, value, if_version))
 
-    def update(self, key: str, function: Callable[[Any], T], default: Any = None) -> T:
+    def update[T](self, key: str, function: Callable[[Any], T], default: Any = None) -> T:
         """Replaces a key's value with `function(value)`, and returns that. No other write is lost, and no lock is needed.
 
         :param function: is called again if another write comes first, so it should only compute the new value

@@ -18,7 +18,7 @@ from .errors import StaleEpoch
 from .exiting import exit_now
 from .process.hooks import note_waiting_for_stop
 from .process.owned import POLL_SECONDS
-from .running import CallThread, Running
+from .running import Running
 from .stop_readers import StopReaders
 from .stop_rule import ASK_SECONDS, until
 from .worker.stacks import format_stack
@@ -79,7 +79,6 @@ class LeadCall(Running):
 
     def __init__(self, function: Callable[[Any], Any], client: object, state: CallState) -> None:
         self._state = state
-        self._on_stop_thread = CallThread()  # Python 3.12 starts no thread while it exits.
         self.cut_short = False
         self.failed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         _call.set(self)
@@ -104,9 +103,8 @@ class LeadCall(Running):
         grace, began = max(grace, _SHORTEST_GRACE), time.monotonic()
         self.begin_stop(grace * 0.9, safe_overtime)  # Killed processes need a moment to disappear.
         self._state.stopping = True
-        asking = Running(on_stop or bool, name="ringrift-lead-stop", thread=self._on_stop_thread)
+        asking = Running(on_stop or bool, name="ringrift-lead-stop")
         asking.result.add_done_callback(_log_on_stop_failure)
-        self._on_stop_thread.calls.put(None)
 
         def ended() -> bool:
             return self.ended and asking.ended and not self.processes.any_running()

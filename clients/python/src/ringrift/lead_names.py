@@ -93,7 +93,7 @@ def _enclosing_parameters(function: FunctionType) -> Container[str]:
     find = attrgetter(function.__qualname__.rpartition(".<locals>.")[0])
     try:
         return inspect.signature(find(SimpleNamespace(**function.__globals__))).parameters
-    except (AttributeError, TypeError, ValueError):  # There is no such function, or it is nested too.
+    except AttributeError, TypeError, ValueError:  # There is no such function, or it is nested too.
         return ()
 
 

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import pod_lock
 from .cancellation import outlast_cancellation
@@ -26,7 +26,6 @@ from .transport import Transport
 
 log = logging.getLogger("ringrift")
 
-C = TypeVar("C")
 
 # Several of them are missed before the lead counts as lost: a busy machine may take a second for an answer.
 _ASK_EVERY = 0.5
@@ -261,7 +260,7 @@ class Watch:
 
 
 @dataclass
-class Lead(Generic[C]):
+class Lead[C]:
     """Calls `on_start` whenever this node leads, and again if it raises an exception. `Client.lead` has the options.
 
     :param make_client: makes the argument of `on_start`

@@ -5,18 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any, ClassVar, Literal, TypeVar
+from typing import Any, ClassVar, Literal
 
 from .errors import ResultsMissing, WorkFailed
-
-T = TypeVar("T")
 
 Seconds = float | timedelta
 WorkStatus = Literal["pending", "claimed", "running", "completed", "failed", "cancelled"]
 ENDED = ("completed", "failed", "cancelled")
 
 
-def read(kind: type[T], document: Mapping[str, Any]) -> T:
+def read[T](kind: type[T], document: Mapping[str, Any]) -> T:
     """A value of what is known here; fields that came with a later version are passed over."""
     known = kind.__dataclass_fields__  # type: ignore[attr-defined]  # `fields` is too slow for every work item.
     return kind(**{name: value for name, value in document.items() if name in known})

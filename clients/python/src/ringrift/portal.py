@@ -12,21 +12,18 @@ import threading
 import weakref
 from collections.abc import AsyncIterator, Callable, Coroutine, Generator
 from contextlib import suppress
-from typing import Any, Generic, TypeVar
-
-T = TypeVar("T")
-C = TypeVar("C")
+from typing import Any
 
 _LAST_WORDS = 2.0
 _LOOK_SECONDS = 0.5
 
 
-def _result(future: concurrent.futures.Future[T]) -> T:
+def _result[T](future: concurrent.futures.Future[T]) -> T:
     """Looks up now and then: a signal may come to another thread, as it does after a process was stopped, and that does not wake this one."""
     while True:
         try:
             return future.result(_LOOK_SECONDS)
-        except concurrent.futures.TimeoutError:
+        except TimeoutError:
             if future.done():
                 return future.result()
 
@@ -36,7 +33,7 @@ def _run(loop: asyncio.AbstractEventLoop) -> None:
     loop.close()
 
 
-def _close_forgotten(
+def _close_forgotten[C](
     loop: asyncio.AbstractEventLoop, close: Callable[[C], Coroutine[Any, Any, None]], inside: C, process: int
 ) -> None:
     def begin() -> None:
@@ -47,7 +44,7 @@ def _close_forgotten(
             loop.call_soon_threadsafe(begin)
 
 
-class Portal(Generic[C]):
+class Portal[C]:
     """Something that lives on an event loop, made when it is first used, and made anew in a process that was forked.
 
     :param make: is called on the loop
@@ -67,7 +64,7 @@ class Portal(Generic[C]):
     def __reduce__(self) -> tuple[Any, ...]:
         return Portal, (self._make, self._close)
 
-    def call(self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
+    def call[T](self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
         """Runs it on the loop, and waits for what comes of it. An exception here, such as KeyboardInterrupt, cancels it."""
         loop, inside = self._started()
         if threading.current_thread() is self._thread:
@@ -139,7 +136,7 @@ class Portal(Generic[C]):
         self._loop = self._inside = self._thread = None
 
 
-class Blocking(Generic[C]):
+class Blocking[C]:
     """A part of what lives in a portal, such as its keys, for code that waits for each call."""
 
     def __init__(self, portal: Portal[Any], part: Callable[[Any], C]) -> None:
@@ -150,10 +147,10 @@ class Blocking(Generic[C]):
     def inside(self) -> C:
         return self._part(self._portal.inside)
 
-    def call(self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
+    def call[T](self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
         return self._portal.call(lambda whole: work(self._part(whole)))
 
-    def each(self, items: Callable[[C], AsyncIterator[T]]) -> Generator[T, None, None]:
+    def each[T](self, items: Callable[[C], AsyncIterator[T]]) -> Generator[T]:
         iterator = items(self.inside)
 
         async def following() -> T:

@@ -233,7 +233,7 @@ class _Discarded(BaseException):
 
 
 def _discard_pending_exception() -> None:
-    """Replaces it and catches the replacement. Clearing it with NULL makes Python 3.11 hang under a profiler."""
+    """Replaces it and catches the replacement. Clearing it with NULL has made Python hang under a profiler."""
     try:
         _raise_in(threading.get_ident(), _Discarded)
         while True:

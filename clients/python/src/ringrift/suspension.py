@@ -23,9 +23,8 @@ def suspension_behind(error: BaseException) -> BaseException | None:
             return one
         seen.add(id(one))
         left += [one.__cause__, one.__context__]
-        # Python 3.10 has no built-in class for groups.
-        if any(kind.__name__ == "BaseExceptionGroup" for kind in type(one).__mro__):
-            left += one.exceptions  # type: ignore[attr-defined]
+        if isinstance(one, BaseExceptionGroup):
+            left += one.exceptions
     return None
 
 

@@ -16,7 +16,7 @@ _IN_ONE_LINE = re.compile(f"[{_UNSAFE}\t\n]")
 def is_terminal(stream: TextIO | None) -> bool:
     try:
         return stream is not None and stream.isatty()
-    except (AttributeError, ValueError):  # It is closed, or a stand-in.
+    except AttributeError, ValueError:  # It is closed, or a stand-in.
         return False
 
 
@@ -32,7 +32,7 @@ def columns_of(stream: TextIO | None) -> int | None:
         return int(wanted)
     try:
         return os.get_terminal_size(stream.fileno()).columns or 80
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 80
 
 

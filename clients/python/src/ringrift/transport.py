@@ -232,7 +232,7 @@ class Transport:
                     if is_wasted
                     else _pause(0.05, failures, _LONGEST_PAUSE)
                 )
-                timed_out = isinstance(error.__cause__, asyncio.TimeoutError)
+                timed_out = isinstance(error.__cause__, TimeoutError)
                 if until is not None and clock() + pause >= until:
                     tell_worker(reason if reason is not None and timed_out else error)
                     if reason is not None and timed_out:
@@ -267,7 +267,7 @@ class Transport:
                 return response
             async with response:
                 content = await response.read()
-        except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
+        except (TimeoutError, aiohttp.ClientError, OSError) as error:
             raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
         raise self._failed(url, self._refusal(response, content, url, token))
 
@@ -335,7 +335,7 @@ class Transport:
                 **self._route(),
             ) as response:
                 content = await response.read()
-        except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
+        except (TimeoutError, aiohttp.ClientError, OSError) as error:
             raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
         if response.status == 401 and await self.endpoints.has_newer_token(token):
             return await self._attempt(method, target, headers, data, within)

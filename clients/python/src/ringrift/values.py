@@ -71,7 +71,7 @@ def encode(value: Any) -> bytes:
     """
     try:
         return _dumps(value)
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         return _dumps(plain(value))
 
 

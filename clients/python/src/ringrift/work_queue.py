@@ -6,7 +6,7 @@ import atexit
 import os
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING, Any, overload
+from typing import Any, Unpack, overload
 
 from .model import BulkResult, Seconds, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType, with_result_or_error
 from .portal import Blocking
@@ -14,9 +14,6 @@ from .sweep.bulk import ids_of
 from .sweep.mapping import Sweep, result_of, result_or_failure
 from .sweep.window import DEFAULT_WINDOW
 from .work import AsyncWork, SweepOptions, WorkOptions, new_sweep
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class WorkQueue:
@@ -54,7 +51,7 @@ class WorkQueue:
         progress: bool | None = None,
         return_exceptions: bool = False,
         **options: Unpack[SweepOptions],
-    ) -> Generator[Any, None, None]:
+    ) -> Generator[Any]:
         """Runs one work item for each config, and yields the results in the order of the configs.
 
         Items are submitted while you iterate. If nothing arrives, a warning says why. The cluster holds each result for up
@@ -77,7 +74,7 @@ class WorkQueue:
         return sweep.watched(_converted(self._run(sweep, ordered=True), convert))
 
     @overload
-    def as_completed(self, work_type: Iterable[WorkId], /) -> Generator[WorkItem, None, None]: ...
+    def as_completed(self, work_type: Iterable[WorkId], /) -> Generator[WorkItem]: ...
 
     @overload
     def as_completed(
@@ -89,7 +86,7 @@ class WorkQueue:
         window: int = DEFAULT_WINDOW,
         progress: bool | None = None,
         **options: Unpack[SweepOptions],
-    ) -> Generator[WorkItem, None, None]: ...
+    ) -> Generator[WorkItem]: ...
 
     def as_completed(
         self,
@@ -100,7 +97,7 @@ class WorkQueue:
         window: int = DEFAULT_WINDOW,
         progress: bool | None = None,
         **options: Unpack[SweepOptions],
-    ) -> Generator[WorkItem, None, None]:
+    ) -> Generator[WorkItem]:
         """Like `map`, but yields each `WorkItem` as it ends, with its `config`, `status`, and `result` or `error`.
 
         Only here is the `result` of a failed or cancelled item None, so test its `status`.
@@ -113,7 +110,7 @@ class WorkQueue:
         ids = ids_of(work_type)
         return self._work.each(lambda it: it.as_completed(ids))
 
-    def _run(self, sweep: Sweep, *, ordered: bool) -> Generator[WorkItem, None, None]:
+    def _run(self, sweep: Sweep, *, ordered: bool) -> Generator[WorkItem]:
         window, items = sweep.window(self._work.inside._request, ordered=ordered), sweep.items()
         process = os.getpid()
 
@@ -301,9 +298,7 @@ class WorkQueue:
         return self._work.call(lambda it: it.resume(work_type))
 
 
-def _converted(
-    items: Generator[WorkItem, None, None], convert: Callable[[WorkItem], Any]
-) -> Generator[Any, None, None]:
+def _converted(items: Generator[WorkItem], convert: Callable[[WorkItem], Any]) -> Generator[Any]:
     with closing(items):
         for item in items:
             yield convert(item)

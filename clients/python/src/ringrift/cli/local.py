@@ -85,7 +85,7 @@ def _find_java() -> str:
 def _major_version(java: str) -> int | None:
     try:
         printed = subprocess.run([java, "-version"], stdin=subprocess.DEVNULL, capture_output=True, timeout=60).stderr
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return None
     version = re.search(rb'version "(?:1\.)?(\d+)', printed)
     return int(version[1]) if version else None

@@ -53,7 +53,7 @@ def _output_path() -> Path:
 def _item(line: bytes) -> WorkItem | None:
     try:
         return read(WorkItem, {**json.loads(line), "config": None, "result": None, "progress": None, "history": ()})
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return None
 
 

@@ -54,7 +54,7 @@ def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str], widest: int
         if widths[shrinking] <= _NARROWEST:
             break
         widths[shrinking] -= 1
-    lines = ["  ".join(map(_padded, row, widths)).rstrip() for row in cells]
+    lines = ["  ".join(map(_padded, row, widths, strict=True)).rstrip() for row in cells]
     return "\n".join(lines) if rows else ""
 
 

@@ -111,7 +111,7 @@ async def _wait(client: AsyncClient, parsed: Arguments) -> int:
         # The loops end by themselves in time. This limit is for an outage, which they would wait out.
         limit = None if parsed.seconds is None else parsed.seconds + parsed.timeout
         await asyncio.wait_for(following, limit)
-    except asyncio.TimeoutError:
+    except TimeoutError:
         log.warning("Timed out waiting for an agent.")
         outcomes.is_incomplete = True
     finally:

@@ -113,7 +113,7 @@ class OutputPipes:
                 # If the worker has one file for both, one pipe keeps the order of the lines.
                 stderr = stdout if _is_same_file(1, 2) else self._open(_own_streams[1], writers)
                 threading.Thread(target=self._run, name="ringrift-pipes", daemon=True).start()
-            except (OSError, RuntimeError):
+            except OSError, RuntimeError:
                 while self._targets:
                     os.close(self._targets.popitem()[0])
                 raise

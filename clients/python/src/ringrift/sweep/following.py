@@ -59,7 +59,7 @@ class FilterFollower:
     def needs_collector(self) -> bool:
         return 0 < self.unfinished <= sum(one.pending for one in self._unread())
 
-    async def run(self, until: float = math.inf) -> AsyncGenerator[list[WorkItem], None]:
+    async def run(self, until: float = math.inf) -> AsyncGenerator[list[WorkItem]]:
         self.records = await self._chosen.check(self._request)
         timeout: float | None = 30.0
         try:
@@ -111,7 +111,7 @@ class FilterFollower:
             )
         return not self.unfinished and not may_grow
 
-    async def _drain(self, seconds: int) -> AsyncGenerator[list[WorkItem], None]:
+    async def _drain(self, seconds: int) -> AsyncGenerator[list[WorkItem]]:
         """Reads the feed for a time, and then to its end."""
         until = time.monotonic() + seconds
         stored: list[str] = []

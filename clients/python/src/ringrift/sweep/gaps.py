@@ -131,7 +131,7 @@ def _holes(numbers: Iterable[int], first: int, last: int) -> list[range]:
 def _runs(numbers: Collection[int]) -> list[range]:
     holes = _holes(numbers, min(numbers), max(numbers))
     starts, stops = [min(numbers), *(hole.stop for hole in holes)], [*(hole.start for hole in holes), max(numbers) + 1]
-    return list(map(range, starts, stops))
+    return list(map(range, starts, stops, strict=True))
 
 
 def _as_ranges(ranges: Sequence[range]) -> str:

@@ -18,7 +18,7 @@ from collections.abc import (
     Sized,
 )
 from contextlib import aclosing, suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from ..errors import WorkFailed
 from ..model import WorkItem
@@ -33,7 +33,6 @@ Configs = Iterable[Any] | AsyncIterable[Any]
 # An id has at most 128 characters, and ends in a hyphen and a number.
 _LONGEST_NAME = 112
 
-T = TypeVar("T")
 
 log = logging.getLogger("ringrift")
 
@@ -64,7 +63,7 @@ class Sweep:
         self._numbers = itertools.count(1)
         self._is_used = False
 
-    def watched(self, results: T) -> T:
+    def watched[T](self, results: T) -> T:
         """Warns if the caller drops this generator unused, because then nothing has run."""
         weakref.finalize(results, self._warn_if_unused)
         return results
@@ -83,9 +82,9 @@ class Sweep:
     def items(self) -> Iterator[Document]:
         if not isinstance(self.configs, Iterable):
             raise TypeError("configs: an asynchronous iterator needs AsyncClient")
-        return map(self._item, self._numbers, self.configs)
+        return map(self._item, self._numbers, self.configs, strict=False)
 
-    async def run(self, request: Request, *, ordered: bool) -> AsyncGenerator[WorkItem, None]:
+    async def run(self, request: Request, *, ordered: bool) -> AsyncGenerator[WorkItem]:
         async with aclosing(self.window(request, ordered=ordered).run(self._any_items())) as ended:
             async for item in ended:
                 yield item

@@ -18,7 +18,7 @@ from .reading import NO_ROOM, by_number
 
 async def kept_results(
     request: Request, chosen: WorkFilter, status: str | None = None
-) -> AsyncGenerator[list[WorkItem], None]:
+) -> AsyncGenerator[list[WorkItem]]:
     """Yields what has ended by now, in the order of the numbers."""
     records = await chosen.check(request)
     # Gaps in a sweep can only be told from all its items.
@@ -44,7 +44,7 @@ def left_out(unfinished: Sequence[WorkItem]) -> str:
 
 async def collected_results(
     request: Request, chosen: WorkFilter, progress: ProgressLine, stored: Sequence[WorkItem] = ()
-) -> AsyncGenerator[list[WorkItem], None]:
+) -> AsyncGenerator[list[WorkItem]]:
     """Yields items as they end, until all have. Asking for more releases the holds of those before.
 
     :param stored: the items that the caller has from an earlier run. They do not count as missing

@@ -228,7 +228,7 @@ def _assign_to_main(definitions: Iterable[Any]) -> None:
             if issubclass(type(value), (type, types.FunctionType)) and value.__module__ == "__mp_main__":
                 members = dict(vars(value))
                 value.__module__ = "__main__"
-                # Python 3.13 has just deleted a class's `__firstlineno__`, which `inspect` needs.
+                # Python has just deleted a class's `__firstlineno__`, which `inspect` needs.
                 for name in members.keys() - vars(value).keys():
                     setattr(value, name, members[name])
                 _assign_to_main(members.values())

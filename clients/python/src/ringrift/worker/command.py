@@ -135,5 +135,5 @@ def _read_end(file: Path, is_complete: bool) -> str:
 def _json_or_text(content: str) -> Any:
     try:
         return json.loads(content)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return content.rstrip("\r\n")

@@ -43,7 +43,7 @@ class Mailbox:
         try:
             os.replace(f"{self.path}.progress", taken)  # noqa: PTH105 (pathlib is slow, and this runs for every item)
             return json.loads(Path(taken).read_bytes())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         finally:
             _remove(taken)
@@ -59,7 +59,7 @@ class Mailbox:
     def state(self) -> dict[str, Any]:
         try:
             state: dict[str, Any] = json.loads(Path(f"{self.path}.state").read_bytes())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return {}
         return state
 

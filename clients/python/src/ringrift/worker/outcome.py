@@ -9,7 +9,7 @@ import subprocess
 import traceback
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from ..errors import GiveUp, Interrupted, Postpone, Retry
@@ -117,7 +117,7 @@ def _delayed(kind: Literal["failed", "postponed"], message: str, error: Retry | 
     after: Any = error.after
     with suppress(TypeError, ValueError, OverflowError):
         if isinstance(after, datetime):
-            after -= datetime.now(timezone.utc)
+            after -= datetime.now(UTC)
         pause = math.ceil(max(after.total_seconds() if isinstance(after, timedelta) else float(after), 0))
         if pause <= _MAX_PAUSE_SECONDS:
             return Outcome(kind, error=message, pause=pause)
