@@ -156,8 +156,7 @@ lane_operator() {
 lane_operator_oldest() { RINGRIFT_TIER=short against_api_server oldest simulation '-Dit.test=ApiServerRulesIT,DesiredObjectsIT,ReleaseHealthIT#aReleaseWaits*'; }
 
 lane_faults() {
-  { command -v cc >/dev/null && [ -f /usr/include/stdio.h ]; } || apt_install gcc libc6-dev ||
-    die "the history tests need a C compiler to slow down disks (apt-get install gcc libc6-dev)"
+  find_cc
   compgen -G '/usr/lib/*-linux-gnu*/faketime/libfaketimeMT.so.1' >/dev/null || apt_install libfaketime ||
     report_skip "the clock faults of the history tests need libfaketime (apt-get install libfaketime)"
   integration agent simulation -Dgroups=root -Delection.forks=1

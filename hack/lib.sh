@@ -127,6 +127,13 @@ own_python() {                                                  # prints the dir
   use_download python && dirname "${PATH%%:*}"
 }
 
+compiles_c23() { cc -std=c23 -fsyntax-only -x c - <<<'#include <stdio.h>' 2>/dev/null; }
+
+find_cc() {                                                     # puts a C compiler on the PATH; installs a missing one
+  compiles_c23 || { conda_install "$CACHE/gcc-16" gcc=16 && export PATH=$CACHE/gcc-16/bin:$PATH && compiles_c23; } ||
+    die "needs a compiler for C23 as cc, such as GCC 16, or micromamba, mamba or conda to install one"
+}
+
 find_maven() {                                                  # sets MAVEN: this machine's if it is 3.10 or a later 3.x, else the wrapper
   [ -z "$MAVEN" ] || return 0
   case $(command mvn -B -v 2>/dev/null) in

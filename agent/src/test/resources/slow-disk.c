@@ -1,5 +1,6 @@
 // slow-disk FILE COMMAND...: becomes COMMAND, whose every fsync and fdatasync waits for as many milliseconds as FILE says.
 // FILE may change or be missing at any time. A seccomp filter holds the calls, so this also works for static programs.
+#define _GNU_SOURCE
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
@@ -12,9 +13,10 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_HELD = 256, CHECK_MILLIS = 5 };
+constexpr unsigned MAX_HELD = 256;
+constexpr int CHECK_MILLIS = 5;
 
-static long now_millis(void) {
+static long now_millis() {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
     return now.tv_sec * 1000 + now.tv_nsec / 1000000;
@@ -23,14 +25,14 @@ static long now_millis(void) {
 static long delay_millis(const char *path) {
     long millis = 0;
     FILE *file = fopen(path, "r");
-    if (file != NULL) {
+    if (file != nullptr) {
         if (fscanf(file, "%ld", &millis) != 1) millis = 0;
         fclose(file);
     }
     return millis;
 }
 
-static int intercept_syncs(void) {
+static int intercept_syncs() {
     struct sock_filter rules[] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fsync, 2, 0),
@@ -47,7 +49,7 @@ static void delay_syncs(int listener, const char *path) {
     struct { __u64 id; long since; } held[MAX_HELD];
     for (unsigned first = 0, end = 0;;) {
         struct pollfd calls = {listener, end - first < MAX_HELD ? POLLIN : 0, 0};
-        struct seccomp_notif call = {0};
+        struct seccomp_notif call = {};
         if (poll(&calls, 1, first == end ? -1 : CHECK_MILLIS) > 0 && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
             held[end % MAX_HELD].id = call.id;
             held[end++ % MAX_HELD].since = now_millis();

@@ -10,22 +10,22 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { BILLION = 1000000000 };
+constexpr long long BILLION = 1'000'000'000;
 
 static const volatile char *stopped = "";
 static atomic_llong last_nanos;
 
-__attribute__((constructor)) static void map_switch(void) {
+[[gnu::constructor]] static void map_switch() {
     const char *path = getenv("STOPPED_CLOCK_FILE");
     int file = path ? open(path, O_RDONLY) : -1;
-    void *mapped = mmap(NULL, 1, PROT_READ, MAP_SHARED, file, 0);
+    void *mapped = mmap(nullptr, 1, PROT_READ, MAP_SHARED, file, 0);
     if (mapped == MAP_FAILED) abort();
     close(file);
     stopped = mapped;
 }
 
 static long long to_nanos(const struct timespec *time) {
-    return (long long)time->tv_sec * BILLION + time->tv_nsec;
+    return time->tv_sec * BILLION + time->tv_nsec;
 }
 
 static struct timespec from_nanos(long long nanos) {

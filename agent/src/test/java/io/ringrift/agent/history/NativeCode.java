@@ -23,7 +23,7 @@ final class NativeCode {
             throw new UncheckedIOException(e);
         }
         List<String> command = new ArrayList<>(
-                List.of("cc", "-Wall", "-Wextra", "-Werror", "-o", result.toString(), source.toString()));
+                List.of("cc", "-std=c23", "-Wall", "-Wextra", "-Werror", "-o", result.toString(), source.toString()));
         command.addAll(List.of(options));
         Namespaces.run(command.toArray(String[]::new));
         return result;
