@@ -3,10 +3,10 @@ package io.ringrift.agent.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.raft.PeerId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,19 +19,18 @@ class SlowVotersTest {
         try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
             PeerId leader = group.awaitLeader();
             Peer leading = group.peers.get(leader);
-            long term = leading.report().term();
             group.slowdown = cpuTime -> Duration.ofSeconds(3);
 
             // Each follower first ends the wait that it began with the old timeout.
             await().during(Duration.ofMillis(1_500))
                     .until(() -> leading.leaseLeft().orElse(Duration.ZERO).toMillis() <= 400);
-            group.peers.remove(leader).close();
 
-            await().during(Duration.ofSeconds(2))
-                    .until(() -> group.peers.values().stream()
-                            .allMatch(peer -> peer.report().term() == term));
-            group.slowdown = Slowdown.NONE;
+            // The leader is silent long before close returns, so the time counts from the call.
+            long silentSince = System.nanoTime();
+            CompletableFuture<Void> closing = CompletableFuture.runAsync(group.peers.remove(leader)::close);
             assertThat(group.awaitLeader()).isNotEqualTo(leader);
+            assertThat(Duration.ofNanos(System.nanoTime() - silentSince)).isGreaterThan(Duration.ofSeconds(2));
+            closing.join();
         }
     }
 }
