@@ -85,6 +85,17 @@ class TestRunnerTest {
     }
 
     @Test
+    void twoIdleLanesRunAtOnce() throws IOException {
+        Files.writeString(root.resolve("hack/lanes.sh"), LANES + """
+                LANE_TABLE+='simulator idle'
+                lane_linter() { while [ ! -f "$ROOT/simulated" ]; do [ "$SECONDS" -lt 60 ]; sleep 0.1; done; }
+                lane_simulator() { touch "$ROOT/simulated"; }
+                """);
+
+        assertThat(run("linter", "simulator", "green").ok()).containsPattern("linter +passed");
+    }
+
+    @Test
     void namesTheSkippedTestsOfALaneThatPassed() throws IOException {
         Files.writeString(root.resolve("hack/lanes.sh"), LANES + """
                 lane_green() {
