@@ -50,6 +50,8 @@ async function keepsFocusAndClicks(page, agent) {
   await shows(page, "#sweep", "(2 failed)");
   await page.keyboard.press("Enter");
   await page.waitForURL(/status=failed/);
+  // The shorter list makes the page scroll, which would move the next link away before it is pressed.
+  await page.locator("#items tr", { hasText: "pending" }).first().waitFor({ state: "detached" });
   await assertInView(page, "#items-title");
 
   await page.getByRole("link", { name: "18 pending of live" }).hover();
