@@ -105,11 +105,12 @@ lane_lint_go() { "$ROOT/hack/plugin" lint; }
 
 PROPERTY_TESTS='**/*Properties.java'
 
-# In one JVM: what it compiles as far as it goes serves all of them, and would cost each further JVM half a minute of a processor.
+# The simulations share one JVM, because its optimizing compiler would cost each further one half a minute of CPU.
+# The property tests are faster without that compiler. They take both cores, because the next lane often waits for them.
 lane_simulations() {
-  local status=0 options=(surefire:test -Dtest.forks=1 -DtempDir=simulations)
-  junit root "${options[@]}" -pl agent -Dgroups=simulation -DargLine=-XX:TieredStopAtLevel=4 || status=1
-  junit simulation "${options[@]}" -pl agent,operator "-Dsurefire.includes=$PROPERTY_TESTS" || status=1
+  local status=0 options=(surefire:test -DtempDir=simulations)
+  junit root "${options[@]}" -Dtest.forks=1 -pl agent -Dgroups=simulation -DargLine=-XX:TieredStopAtLevel=4 || status=1
+  junit simulation "${options[@]}" -Dtest.forks=2 -pl agent,operator "-Dsurefire.includes=$PROPERTY_TESTS" || status=1
   return "$status"
 }
 
