@@ -31,9 +31,11 @@ class UnnoticedRolloutIT {
         // At stage 0, members that started at different times may meet only at their next poll.
         ring.kubectl("wait", "--for=condition=Converged", "--timeout=1m", "rrc/ring")
                 .ok();
-        String leader = ring.leader();
-        awaitCurrentEpoch(ring, leader);
+        // A first leader whose workload starts late is asked to hand over, so there may be two elections by now.
+        String leader = awaitRunningLeader(ring);
         await().atMost(PATIENCE).until(() -> ring.behind("ring-leader").equals(List.of(leader)));
+        List<String> elections = elections(operatorLog(kubernetes, release, ring));
+        assertThat(elections).last().asString().contains("Member " + leader + " leads");
         assertThat(kubernetes
                         .plugin("stage", "ring", "4", "--dry-run", "-n", NAMESPACE)
                         .out())
@@ -51,7 +53,7 @@ class UnnoticedRolloutIT {
                         .withResourceVersion(slices.list().getMetadata().getResourceVersion())
                         .watch(endpoints)) {
             goUpDownAndUpWithAClaim(kubernetes, ring);
-            awaitCurrentEpoch(ring, leader);
+            assertThat(awaitRunningLeader(ring)).isEqualTo(leader);
             // This proves that the watch works.
             ring.kubectl("annotate", "pod", leader, "example.com/watched=yes").ok();
             await().until(() -> labelled.seen.contains("MODIFIED " + leader));
@@ -61,7 +63,9 @@ class UnnoticedRolloutIT {
         assertThat(endpoints.seen).isEmpty();
         assertRanWithoutPause(log(ring, leader, "app"));
         assertQuietPods(ring, leader);
-        assertQuietOperator(kubernetes, release, ring);
+        List<String> logged = operatorLog(kubernetes, release, ring);
+        assertThat(logged).noneMatch(line -> line.contains("WARN") || line.contains("ERROR"));
+        assertThat(elections(logged)).isEqualTo(elections);
     }
 
     private static void goUpDownAndUpWithAClaim(Kubernetes kubernetes, RingRift ring) {
@@ -129,10 +133,12 @@ class UnnoticedRolloutIT {
         assertThat(ring.leader()).isEqualTo(leader);
     }
 
-    private static void awaitCurrentEpoch(RingRift ring, String leader) {
-        await().atMost(PATIENCE)
+    private static String awaitRunningLeader(RingRift ring) {
+        return await().atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(() -> log(ring, leader, "app").contains("leading " + ring.epoch() + " "));
+                .until(
+                        ring::leader,
+                        leader -> leader != null && log(ring, leader, "app").contains("leading " + ring.epoch() + " "));
     }
 
     private static void assertRanWithoutPause(String log) {
@@ -162,16 +168,18 @@ class UnnoticedRolloutIT {
     }
 
     /** The operator logs every Event. Whether the voters can be spread depends on the test's nodes. */
-    private static void assertQuietOperator(Kubernetes kubernetes, Release release, RingRift ring) {
-        List<String> lines = release.pods().stream()
+    private static List<String> operatorLog(Kubernetes kubernetes, Release release, RingRift ring) {
+        return release.pods().stream()
                 .flatMap(
                         pod -> kubernetes.client().pods().resource(pod).getLog().lines())
                 .filter(line -> line.contains(ring.fullName()) && !line.contains("VotersShare"))
                 // The API server refuses a new kind as an owner until it has read its own discovery again.
                 .filter(line -> !line.contains("cannot find RESTMapping"))
                 .toList();
-        assertThat(lines).noneMatch(line -> line.contains("WARN") || line.contains("ERROR"));
-        assertThat(lines).filteredOn(line -> line.contains("LeaderElected")).hasSize(1);
+    }
+
+    private static List<String> elections(List<String> log) {
+        return log.stream().filter(line -> line.contains("LeaderElected")).toList();
     }
 
     private static String log(RingRift ring, String pod, String container) {
