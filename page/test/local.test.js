@@ -1,7 +1,7 @@
 // Both pages in front of the real operator's JSON and real agents.
 
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, describe, test } from "node:test";
 import { LONG } from "./agents.js";
 import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
 import { withLocal } from "./local.js";
@@ -10,11 +10,7 @@ import { withLocal } from "./local.js";
 
 const LAPTOP = { width: 1280, height: 800 };
 
-/** @type {import("playwright-core").Browser} */
-let browser;
-before(async () => {
-  browser = await launch();
-});
+const browser = await launch();
 after(() => browser.close());
 
 /** @param {Page} page @param {string} selector @param {string | RegExp} hasText */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
-import { after, before, test } from "node:test";
+import { after, test } from "node:test";
 import { assertAccessible, assertFits, assertInView, DESKTOP, LAPTOP, launch, PHONE, refresh, visit } from "./browser.js";
 import { agentStatus, operatorDocuments, serve, why } from "./served.js";
 
@@ -8,11 +8,7 @@ import { agentStatus, operatorDocuments, serve, why } from "./served.js";
 
 const HOSTILE = `"><img src=x onerror=alert(1)><script>alert(2)</script>'\${alert(3)}\u202e`;
 
-/** @type {import("playwright-core").Browser} */
-let browser;
-before(async () => {
-  browser = await launch();
-});
+const browser = await launch();
 after(() => browser.close());
 
 /** @param {Record<string, unknown>} documents @param {(served: Served) => Promise<void>} use */
