@@ -68,11 +68,29 @@ async function keepsFocusAndClicks(page, agent) {
   await page.keyboard.press("Enter");
   await page.locator("#item-title:focus", { hasText: `${SWEEP}-20` }).waitFor();
   await assertInView(page, "#item-facts");
-  await page.locator("#items").getByRole("link", { name: `${SWEEP}-499` }).click();
-  await page.locator("#item-title:focus", { hasText: `${SWEEP}-499` }).waitFor();
-  await page.getByRole("link", { name: "Close" }).press("Enter");
-  await page.locator("#item").waitFor({ state: "hidden" });
-  assert.equal(await focused(page), `${SWEEP}-499`);
+}
+
+/** An item's data arrives after the user has moved on to its link "Close". @param {Page} page */
+async function keepsFocusWhileItemLoads(page) {
+  const close = page.getByRole("link", { name: "Close" });
+  // A screen reader moves the focus without a key.
+  const moves = { [`${SWEEP}-499`]: () => page.keyboard.press("Tab"), [`${SWEEP}-498`]: () => close.focus() };
+  for (const [id, move] of Object.entries(moves)) {
+    const moved = Promise.withResolvers();
+    await page.route(`**/work/${id}?*`, (route) => moved.promise.then(() => route.continue()));
+    await page.locator("#items").getByRole("link", { name: id }).click();
+    await page.locator("#item-title:focus", { hasText: id }).waitFor();
+    await move();
+    moved.resolve(null);
+    await page.locator("#item-facts").waitFor();
+    // The next refresh begins only after the first has ended.
+    await Promise.all([page.waitForResponse(`**/work/${id}?*`), refresh(page)]);
+    assert.equal(await focused(page), "Close");
+    await page.keyboard.press("Enter");
+    await page.locator("#item").waitFor({ state: "hidden" });
+    assert.equal(await focused(page), id);
+  }
+  await page.unrouteAll({ behavior: "wait" });
 }
 
 /** @param {Page} page */
@@ -152,6 +170,7 @@ async function marksOldData(page, agent) {
 export async function useWhileItChanges(page, agent) {
   await page.setViewportSize(LAPTOP);
   await keepsFocusAndClicks(page, agent);
+  await keepsFocusWhileItemLoads(page);
   await showsWholeIds(page);
   await keepsOutput(page, agent);
   await estimatesOnlyWhatMoves(page, agent);
@@ -181,4 +200,11 @@ export const logIn = (browser, agent) =>
     assert.ok(!JSON.stringify([page.url(), await page.context().storageState()]).includes(TOKEN));
     await page.reload();
     await page.locator("#work", { hasText: "Enter the token under Work" }).waitFor();
+
+    // Typing the token does not count as moving on from the item of a link.
+    await page.goto(`${page.url().split("#")[0]}#work?id=lr-0`);
+    await page.locator("#token:focus").waitFor();
+    await page.keyboard.type(`${TOKEN}\n`);
+    await page.locator("#item-title:focus", { hasText: "lr-0" }).waitFor();
+    await assertInView(page, "#item-facts");
   });

@@ -25,9 +25,9 @@ export class ItemPanel {
   /** @param {() => void} chosen is called when the user wants another attempt's output */
   constructor(chosen) {
     this.#output = new OutputPanel(chosen);
-    // Whoever has begun to read or to move on is not taken back.
-    for (const name of ["wheel", "pointerdown", "keydown"]) {
-      addEventListener(name, () => (this.#isSettling = false), { passive: true });
+    // Whoever has begun to read or to move on is not taken back. That needs a visible item, so entering a token does not count.
+    for (const name of ["wheel", "pointerdown", "keydown", "focusin"]) {
+      addEventListener(name, () => (this.#isSettling &&= find("item").closest("[hidden]") !== null), { passive: true });
     }
   }
 
@@ -73,7 +73,7 @@ export class ItemPanel {
     find("item-output").hidden = !found || item.attempt === 0;
     if (this.#isNew) {
       this.#isNew = false;
-      this.reveal();
+      this.#revealAgain();
     }
     if (found && item.attempt > 0) {
       await this.#output.refresh(item);
@@ -82,18 +82,24 @@ export class ItemPanel {
 
   reveal() {
     if (this.#id !== "") {
-      this.#isSettling = true;
       find("item-title").focus({ preventScroll: true });
       find("item").scrollIntoView({ block: "nearest" });
+      this.#isSettling = true;
     }
   }
 
   /** Panels above may have loaded after the item was revealed, and pushed it out of view. */
   settle() {
+    if (!this.#isNew) {
+      this.#revealAgain();
+      this.#isSettling = false;
+    }
+  }
+
+  #revealAgain() {
     if (this.#isSettling) {
       this.reveal();
     }
-    this.#isSettling = false;
   }
 
   /** The focus returns to the item's row, if that is listed. */
