@@ -360,10 +360,12 @@ class PackagedOperatorIT {
     private static void awaitWarning(PackagedOperator operator, String namespace) {
         await("a warning, log in " + operator.log)
                 .atMost(START)
-                .until(() -> operator.code("/q/health/ready") == 200
-                        && Files.readString(operator.log)
-                                .contains("RingRiftClusters of namespace " + namespace
-                                        + " are not being reconciled: cannot watch ConfigMap, NetworkPolicy, Pod,"));
+                .until(
+                        () -> operator.code("/q/health/ready") == 200
+                                && Files.readString(operator.log)
+                                        .contains(
+                                                "RingRiftClusters of namespace " + namespace
+                                                        + " are not being reconciled: cannot watch ConfigMap, NetworkPolicy, PersistentVolumeClaim, Pod,"));
     }
 
     private static void awaitLog(PackagedOperator operator, String words) {

@@ -5,9 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.ringrift.operator.observation.RaftProblem;
+import io.ringrift.operator.testing.FakeAgent;
 import io.ringrift.operator.testing.KubeApi;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +46,11 @@ class RestoredNamespaceIT {
                 cluster.awaitStatus("no backups", status -> status.backup() == null);
                 assertThat(cronJob.get()).isNull();
 
-                cluster.nodes.agent(2).failRaft("this disk holds the state of cluster old/demo, and so on", false);
+                FakeAgent restored = cluster.nodes.agent(2);
+                restored.overrideStatus(Map.of(
+                        "/swim_raft/raft/problem",
+                        JsonObject.of("code", RaftProblem.FOREIGN_DISK, "cluster", "old/demo")));
+                restored.failRaft("This disk holds the state of another cluster.", false);
                 await().atMost(PATIENCE)
                         .until(() ->
                                 cluster.condition("Degraded").getMessage().contains("spec.takeOverDisksOf: old/demo"));
