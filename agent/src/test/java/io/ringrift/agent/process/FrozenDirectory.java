@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.history.NodeClock;
+import io.ringrift.agent.state.finished.io.ArchiveFile;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -68,7 +69,7 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             POST /locks/#-lock/acquire {"owner": "worker", "ttl_seconds": 86400}
             """;
 
-    /** These ask for default holds. */
+    /** The results of these sweeps and inputs are held. */
     private static final String HELD_SUBMISSIONS = """
             POST /work {"work_id": "#-unread", "work_type": "#-kept"}
             POST /work {"work_id": "#-read", "work_type": "#-kept"}
@@ -86,8 +87,8 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             POST /work-bulk/acknowledge {"work_ids": ["#-read", "#-input", "#-swept-2"]}
             """;
 
-    /** A single item is held by default only if its result is this large. */
-    private static final String RESULT = "x".repeat(2_000);
+    /** It is long enough for a second entry in a file of finished work. */
+    private static final String RESULT = "x".repeat(3_000);
 
     private static final List<String> READS = List.of(
             "/kv",
@@ -164,17 +165,22 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             Files.writeString(zip.getPath(EPOCH), cluster.awaitLeader().getString("epoch"));
             agent.kill();
             copy(agent.directory().resolve(DATA), zip.getPath(DATA));
+            try (Stream<Path> files = Files.walk(zip.getPath(DATA))) {
+                assertThat(files.toList())
+                        .as("files of finished work")
+                        .anyMatch(file -> ArchiveFile.numberOf(file).isPresent());
+            }
         }
     }
 
     private static void fill(StateClient client, String name) {
         long version = client.put("/kv/versioned", "{\"value\": 1}").expect(200).getLong("version");
         send(client, WRITES.replace("VERSION", Long.toString(version)).replace("#", name));
-        send(client, HELD_SUBMISSIONS.replace("#", name), "Ringrift-Hold", "until-read");
+        send(client, HELD_SUBMISSIONS.replace("#", name));
         send(client, HELD_ENDS.replace("#", name));
     }
 
-    private static void send(StateClient client, String writes, String... headers) {
+    private static void send(StateClient client, String writes) {
         for (String line : writes.lines().toList()) {
             if (line.startsWith("FINISH ")) {
                 Stream.of(line.split(" ")).skip(1).forEach(id -> finish(client, id));
@@ -182,7 +188,7 @@ record FrozenDirectory(Path archive, JsonObject answers, byte[] backup, long epo
             }
             String[] request = line.split(" ", 3);
             String body = request[2].equals("{}") ? "" : request[2];
-            StateClient.Answer answer = client.send(request[0], request[1], body, headers);
+            StateClient.Answer answer = client.send(request[0], request[1], body);
             assertThat(answer.status()).as("%s: %s", line, answer.text()).isIn(200, 201);
         }
     }

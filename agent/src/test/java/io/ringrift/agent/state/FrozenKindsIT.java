@@ -32,7 +32,7 @@ class FrozenKindsIT {
     private static void compare(ReleasedState before, int seed) throws Exception {
         ReplicatedState now = new ReplicatedState();
         int newest = before.newestKind();
-        for (byte[] entry : ReplicatedStateProperties.entries(new Random(seed), true)) {
+        for (byte[] entry : ReplicatedStateProperties.entries(new Random(seed), true, seed % 3 > 0)) {
             // A leader of that version writes new commands too, where somebody hands it one, into entries of its
             // own kind.
             entry[0] = (byte) Math.min(entry[0], newest);

@@ -62,7 +62,8 @@ class FrozenStateTest {
         Replica replica = new Replica();
         replica.now = then.nowMillis();
 
-        replica.restore(Replica.plan(Files.readAllBytes(release.resolve(StateFixtures.BACKUP))));
+        Replica.restoreCommands(Files.readAllBytes(release.resolve(StateFixtures.BACKUP)))
+                .forEach(replica::ask);
 
         for (Command.Read read : StateFixtures.reads()) {
             assertThat(replica.state.read(read, OptionalLong.empty()))

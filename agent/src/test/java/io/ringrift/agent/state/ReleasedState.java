@@ -5,6 +5,7 @@ import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -87,9 +88,23 @@ final class ReleasedState implements AutoCloseable {
             bytes.write((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]);
             return null;
         });
-        Object snapshot = type.getMethod("snapshot").invoke(state);
+        Object snapshot = withWholeRows();
         named("Snapshot").getMethod("writeTo", sink).invoke(snapshot, writer);
         return bytes.toByteArray();
+    }
+
+    /** Only tests ask for such a snapshot, so the jar lacks the public method. */
+    private Object withWholeRows() throws ReflectiveOperationException {
+        Class<?> each = named("Encoder$Each");
+        Method writeWhole = named("FinishedRows").getMethod("writeWhole", named("Encoder"), named("FinishedItem"));
+        Method snapshot = type.getDeclaredMethod("snapshot", each);
+        snapshot.setAccessible(true);
+        return snapshot.invoke(
+                state,
+                Proxy.newProxyInstance(
+                        loader,
+                        new Class<?>[] {each},
+                        (proxy, method, arguments) -> writeWhole.invoke(null, arguments)));
     }
 
     byte[] backup() throws ReflectiveOperationException {

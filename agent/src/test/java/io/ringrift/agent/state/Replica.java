@@ -3,6 +3,8 @@ package io.ringrift.agent.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.backup.Backup;
+import io.ringrift.agent.state.backup.BackupFile;
+import io.ringrift.agent.state.backup.FinishedUpload;
 import io.ringrift.agent.state.backup.RestorePlan;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
@@ -19,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -82,6 +85,29 @@ public final class Replica {
 
     public static RestorePlan plan(byte[] backup, long nowMillis) throws IOException {
         return RestorePlan.of(new ArrayDeque<>(List.of(backup)), nowMillis, StateMemory.roomBytes(256 << 20));
+    }
+
+    /** The commands that restore a backup with its finished work. */
+    public static List<Command> restoreCommands(byte[] backup) throws IOException {
+        long id = 7;
+        BackupFile file = BackupFile.open(new ByteArrayInputStream(backup)::read);
+        ByteArrayOutputStream first = new ByteArrayOutputStream();
+        byte[] buffer = new byte[1_000];
+        for (int count = file.heapPart().read(buffer, 0, 1_000);
+                count >= 0;
+                count = file.heapPart().read(buffer, 0, 1_000)) {
+            first.write(buffer, 0, count);
+        }
+        RestorePlan plan = plan(first.toByteArray());
+        FinishedUpload finished = new FinishedUpload(file, plan);
+        List<Command> commands = new ArrayList<>(List.of(plan.opening(id)));
+        for (var piece = finished.next(id); piece.isPresent(); piece = finished.next(id)) {
+            commands.add(piece.get());
+        }
+        for (int piece = 1; !plan.isComplete(); piece++) {
+            commands.add(plan.next(id, piece));
+        }
+        return commands;
     }
 
     /** Applies every piece, and returns the last answer. */

@@ -2,17 +2,18 @@ package io.ringrift.agent.state;
 
 import static io.ringrift.agent.state.Replica.json;
 
+import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Action;
+import io.ringrift.agent.state.model.ResultGroup;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.SweepCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +75,7 @@ final class StateFixtures {
         fillWork();
         fillTheRest();
         fillResults();
+        fillArchive();
         save(directory.resolve(LOG));
 
         byte[] backup = release.backup();
@@ -87,15 +89,9 @@ final class StateFixtures {
         release.clear();
         now = taken;
         append(ReplicatedState.begin(EPOCH, "n3"));
-        ask(
-                piece(0, false, Arrays.copyOf(backup, 100)),
-                piece(1, true, Arrays.copyOfRange(backup, 100, backup.length)));
+        ask(Replica.restoreCommands(backup).toArray(Command[]::new));
         goOn();
         save(directory.resolve(RESTORE));
-    }
-
-    private Command piece(int number, boolean last, byte[] content) throws ReflectiveOperationException {
-        return new Command.RestoreVersioned(Formats.readBy(release.newestKind()), 3, number, last, content);
     }
 
     /** Leaves a work item in every status, and with every kind of lease. */
@@ -167,6 +163,34 @@ final class StateFixtures {
         }
         ask(bulk(Action.ACKNOWLEDGE, "swept-2"), bulk(Action.DELETE, "swept-3"));
         complete("recorded-1", RecordedSweeps.TYPE);
+    }
+
+    /** Moves finished work to the disk, decides about its room, and sends every command that reads a finished item. */
+    private void fillArchive() throws IOException, ReflectiveOperationException {
+        ask(new RoomCommands.Limit(64 << 20, 4 << 20, 2_000));
+        for (String id : List.of("forgotten", "removed", "archived")) {
+            ask(work(id, Command.Terms.NONE));
+            complete(id, id);
+        }
+        long forgotten =
+                ((Answer.Work) read(new Command.GetWork("forgotten"))).item().endNumber();
+        ask(
+                new RoomCommands.Forget(List.of(forgotten)),
+                new RoomCommands.Withhold(List.of(new ResultGroup("swept", "swept-", false)), false, Set.of("awaited")),
+                new Command.DeleteWork("removed"),
+                new Command.CancelWork("cancelled"),
+                new Command.RetryWork("unread-failure"),
+                RecordedSweeps.submit("recorded", 1, 1, 30, true),
+                work("evicted", Command.Terms.NONE),
+                new Command.ClaimWork("full-node", Set.of("evicted"), 1),
+                new Command.InterruptWork("evicted", "full-node", 1, Optional.empty()));
+        complete("evicted", "evicted");
+        ask(new QueueCommands.Evict("full-node", "The node was low on memory.", START, now));
+    }
+
+    private Answer read(Command.Read read) throws IOException, ReflectiveOperationException {
+        ask(read);
+        return Answer.decode(Base64.getDecoder().decode(lines.getLast().split(" ")[1]));
     }
 
     private void complete(String id, String type) throws IOException, ReflectiveOperationException {

@@ -10,16 +10,13 @@ import io.ringrift.agent.state.finished.Usage;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FinishedBackupTest {
-    private static final long ID = 7;
 
     private final ArchivingLeader source = new ArchivingLeader(new Replica(), 0);
     private final Replica target = new Replica();
@@ -34,30 +31,9 @@ class FinishedBackupTest {
         target.add("present", 0);
     }
 
-    private static List<Command> commands(byte[] backup) throws IOException {
-        BackupFile file = BackupFile.open(new ByteArrayInputStream(backup)::read);
-        ByteArrayOutputStream first = new ByteArrayOutputStream();
-        byte[] buffer = new byte[1_000];
-        for (int count = file.heapPart().read(buffer, 0, 1_000);
-                count >= 0;
-                count = file.heapPart().read(buffer, 0, 1_000)) {
-            first.write(buffer, 0, count);
-        }
-        RestorePlan plan = Replica.plan(first.toByteArray());
-        FinishedUpload finished = new FinishedUpload(file, plan);
-        List<Command> commands = new ArrayList<>(List.of(plan.opening(ID)));
-        for (var piece = finished.next(ID); piece.isPresent(); piece = finished.next(ID)) {
-            commands.add(piece.get());
-        }
-        for (int piece = 1; !plan.isComplete(); piece++) {
-            commands.add(plan.next(ID, piece));
-        }
-        return commands;
-    }
-
     @Test
     void aRestoreBringsBackFinishedWorkAlsoThroughASnapshotInItsMiddle() throws IOException {
-        List<Command> commands = commands(backup);
+        List<Command> commands = Replica.restoreCommands(backup);
         commands.subList(0, 10).forEach(target::ask);
         target.state.readSnapshot(new ByteArrayInputStream(target.snapshot())::read);
         assertThat(target.state.work().size()).isOne();
@@ -73,7 +49,7 @@ class FinishedBackupTest {
 
     @Test
     void aRestoreThatAnotherHasInterruptedChangesNothing() throws IOException {
-        List<Command> commands = commands(backup);
+        List<Command> commands = Replica.restoreCommands(backup);
         commands.subList(0, 10).forEach(target::ask);
         target.ask(Command.endOfRestore());
 
@@ -89,7 +65,7 @@ class FinishedBackupTest {
 
         assertThat(BackupContent.verify(new ByteArrayInputStream(backup)::read)).isTrue();
         for (byte[] damaged : List.of(changed, Arrays.copyOf(backup, backup.length - 100))) {
-            assertThatThrownBy(() -> commands(damaged)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> Replica.restoreCommands(damaged)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> BackupContent.verify(new ByteArrayInputStream(damaged)::read))
                     .isInstanceOf(IOException.class);
         }
