@@ -121,7 +121,6 @@ class WorkItem:
     :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
     :ivar sweep: the name of its sweep, in which it has a `number`
     :ivar submission: tells it from other items with its id; only the worker that claims it gets this
-    :ivar held_until_read: an agent of 0.11.0 holds its result; False for all newer items
     """
 
     work_id: str
@@ -151,7 +150,6 @@ class WorkItem:
     sweep: str | None = None
     number: int | None = None
     submission: int | None = None
-    held_until_read: bool = False
 
     def __post_init__(self) -> None:
         if self.history != ():

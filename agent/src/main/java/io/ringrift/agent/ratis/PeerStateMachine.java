@@ -62,7 +62,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile int appliedKind = EntryKinds.FIRST;
     private volatile StateSize size = StateSize.NONE;
     private volatile boolean isEmpty = true;
-    private volatile boolean queueUsed;
+
     private volatile long appliedEpoch;
     private volatile SegmentSync segments;
 
@@ -126,10 +126,6 @@ final class PeerStateMachine extends BaseStateMachine {
 
     int appliedKind() {
         return appliedKind;
-    }
-
-    boolean wasQueueUsed() {
-        return queueUsed;
     }
 
     /** Whether a file of finished work could not be read. */
@@ -300,7 +296,6 @@ final class PeerStateMachine extends BaseStateMachine {
         appliedEpoch = state.epoch();
         size = StateSize.of(state);
         isEmpty = state.isEmpty();
-        queueUsed = state.work().wasUsed();
     }
 
     /** Ratis asks when the peer stops. Returns up to where the log may go. */

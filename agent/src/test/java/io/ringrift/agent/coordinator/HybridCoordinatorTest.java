@@ -75,7 +75,7 @@ class HybridCoordinatorTest {
     void theVeryFirstMessageTellsOfTheGroupOnTheDisk() {
         PeerId peer = new PeerId("a", "1");
         Boot boot = new Boot(
-                "0.12.0", 1, 100, Remembered.NOTHING, false, Optional.of(new PeerDisk(peer, 1, List.of(peer))));
+                "0.13.0", 1, 100, Remembered.NOTHING, false, Optional.of(new PeerDisk(peer, 1, List.of(peer))));
         core = new HybridCoordinator(boot, config.build(), STATUS, swim, new SplittableRandom(1), at(0));
 
         assertThat(core.tick(at(0)))
@@ -92,7 +92,7 @@ class HybridCoordinatorTest {
         effects.addAll(core.receive(2, pollOfTooOld(PEER), "10.0.0.2", at(2)));
 
         String why = core.view(at(2)).notReady().orElseThrow();
-        assertThat(why).contains("voter b", "before 0.11.0", "(0.12.0)", "run 0.11.0 first");
+        assertThat(why).contains("voter b", "before 0.12.0", "(0.13.0)", "run 0.12.0 first");
         assertThat(effects)
                 .filteredOn(Effect.Complain.class::isInstance)
                 .containsExactly(new Effect.Complain("[Raft] " + why));

@@ -126,16 +126,15 @@ class FrozenDirectoriesIT {
                 .allSatisfy((key, value) -> assertThat(now.get(key)).as(key).isEqualTo(value));
     }
 
-    /** A read no longer ends the hold of a sweep's item, and a single item that ends from now on is not held. */
+    /** The mark of a default hold is gone, and a single item that ends from now on is not held. */
     private static void migrateDefaultHolds(Map<String, Object> leaves) {
         String flag = "held_until_read";
         for (String key : List.copyOf(leaves.keySet())) {
             if (key.endsWith(flag)) {
                 String item = key.substring(0, key.length() - flag.length());
-                if (leaves.get(item + "sweep") != null) {
-                    leaves.remove(key);
-                } else if ("pending".equals(leaves.get(item + "status"))) {
-                    leaves.keySet().removeAll(Set.of(key, item + "hold_seconds"));
+                leaves.remove(key);
+                if (leaves.get(item + "sweep") == null && "pending".equals(leaves.get(item + "status"))) {
+                    leaves.remove(item + "hold_seconds");
                 }
             }
         }

@@ -32,7 +32,7 @@ class GroupCommitTest {
     private final GroupCommit commands = new GroupCommit(
             gate,
             () -> 1,
-            () -> new WritableKinds(EntryKinds.USUAL, List.of(OptionalInt.of(newestEntry)), Integer.MAX_VALUE, false),
+            () -> new WritableKinds(EntryKinds.USUAL, List.of(OptionalInt.of(newestEntry)), Integer.MAX_VALUE),
             entry -> {
                 latest = entry;
                 CompletableFuture<Applied> applied = new CompletableFuture<>();

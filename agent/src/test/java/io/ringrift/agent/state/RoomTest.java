@@ -169,7 +169,7 @@ class RoomTest {
     @Test
     @Tag("long")
     void aKeyWithEveryStepOfADayIsRefusedNothingAndTakesNoMoreMemory() throws IOException {
-        replica.usualKind = EntryKinds.USUAL;
+        replica.usualKind = EntryKinds.SAFE_RESULTS;
         long half = 0;
         for (int i = 0; i < PIECES; i++) {
             replica.now += 86;

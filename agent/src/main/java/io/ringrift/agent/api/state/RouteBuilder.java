@@ -62,17 +62,7 @@ final class RouteBuilder {
 
     /** A POST that takes query parameters. */
     static Route change(String path, Shape body, Map<String, Check> parameters, Handler handler) {
-        return post(path, body, new Query(parameters, FENCED_ONCE, true), handler);
-    }
-
-    /** A POST that adds work. */
-    static Route submission(String path, Shape body, Map<String, Check> parameters, Handler handler) {
-        Map<String, Check> headers = new HashMap<>(FENCED_ONCE);
-        headers.put(DefaultHolds.HEADER, DefaultHolds.VALUE);
-        return post(path, body, new Query(parameters, headers, true), handler);
-    }
-
-    private static Route post(String path, Shape body, Query query, Handler handler) {
+        Query query = new Query(parameters, FENCED_ONCE, true);
         return route("POST", path, Route.Access.CHANGE, new Body.Json(body, true), query, handler);
     }
 

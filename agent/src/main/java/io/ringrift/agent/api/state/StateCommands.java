@@ -10,6 +10,7 @@ import io.ringrift.agent.state.model.StateRequest.Submission;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import java.util.TreeSet;
 
 /** Makes commands of requests whose form was checked; what a request leaves out gets its default here. */
 final class StateCommands {
+    /** The results of a sweep are held for long enough that a laptop can be closed over a weekend. */
+    private static final long DEFAULT_HOLD_MILLIS = Duration.ofDays(3).toMillis();
+
     private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.US_ASCII);
     private static final int PAGE = 100;
@@ -73,13 +77,13 @@ final class StateCommands {
 
     // ---- work
 
-    static Command.AddWork addWork(Request request, boolean holdsByDefault) {
+    static Command.AddWork addWork(Request request) {
         return new Command.AddWork(
                 request.body() instanceof JsonArray many
                         ? many.stream()
-                                .map(each -> newWork((JsonObject) each, holdsByDefault))
+                                .map(each -> newWork((JsonObject) each, false))
                                 .toList()
-                        : List.of(newWork(body(request), holdsByDefault)));
+                        : List.of(newWork(body(request), false)));
     }
 
     static Command.NewWork newWork(JsonObject item, boolean holdsByDefault) {
@@ -91,7 +95,7 @@ final class StateCommands {
                 or(item.getLong("retry_seconds"), 0L) * 1_000,
                 dependsOn,
                 !dependsOn.isEmpty(),
-                untilRead ? DefaultHolds.MILLIS : or(item.getLong("hold_seconds"), 0L) * 1_000,
+                untilRead ? DEFAULT_HOLD_MILLIS : or(item.getLong("hold_seconds"), 0L) * 1_000,
                 "",
                 untilRead);
         // Whoever sends heartbeats is not cut off while he does, unless told so.

@@ -59,7 +59,7 @@ final class SweepRecordRoutes {
 
     List<Route> table() {
         return List.of(
-                RouteBuilder.submission("/work-sweeps/{name}", submission(), Map.of(), this::submit),
+                RouteBuilder.change("/work-sweeps/{name}", submission(), Map.of(), this::submit),
                 routes.changeMaybe(
                         "/work-sweeps/{name}/heartbeat",
                         Shape.of(),

@@ -95,10 +95,6 @@ final class WorkDocuments {
         }
         if (item.timeline().holdMillis() > 0) {
             to.seconds("hold_seconds", item.timeline().holdMillis());
-            // Only single items from before the upgrade wait for a read, which clients of 0.11.0 then report.
-            if (item.timeline().reading().isByDefault() && !item.isOfSweep()) {
-                to.flag("held_until_read", true);
-            }
         }
         if (!item.timeline().submitter().isEmpty()) {
             to.text("submitted_by", item.timeline().submitter());

@@ -54,11 +54,11 @@ final class WorkRoutes {
 
     List<Route> table() {
         return List.of(
-                RouteBuilder.submission(
+                RouteBuilder.change(
                         "/work",
                         workItem().orMany(),
                         Map.of("if_exists", oneOf("fail", "skip", "skip_kept")),
-                        request -> routes.ask(request, WorkCommands.submit(request, DefaultHolds.areWanted(request)))),
+                        request -> routes.ask(request, WorkCommands.submit(request))),
                 RouteBuilder.change(
                         "/work/claim",
                         Shape.of(

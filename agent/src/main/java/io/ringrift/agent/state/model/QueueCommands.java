@@ -108,7 +108,7 @@ public final class QueueCommands {
         RETRY,
         DELETE,
         ACKNOWLEDGE,
-        /** Only stored logs and 0.11.0 have it. It gave these items room before the others. */
+        /** Only stored logs have it. It gave these items room before the others. */
         AWAIT
     }
 

@@ -3,7 +3,6 @@ package io.ringrift.agent.ratis.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.state.model.EntryKinds;
@@ -269,7 +268,12 @@ class PeerLinkTest {
         assertThatThrownBy(() -> ask(link, 1)).isInstanceOf(ExecutionException.class);
         assertThat(link.newestEntry()).hasValue(EntryKinds.HIGHEST_READ);
 
-        assumeTrue(EntryKinds.READ_BY_ALL < EntryKinds.HIGHEST_READ, "the last release reads every kind");
+        if (EntryKinds.READ_BY_ALL < EntryKinds.HIGHEST_READ) {
+            forgetsAnOlderPeerWhenItGoes(link);
+        }
+    }
+
+    private void forgetsAnOlderPeerWhenItGoes(PeerLink link) throws IOException {
         ServerSocket older = closing(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
         addresses.put(ANSWERS, new Address("127.0.0.1", older.getLocalPort()));
         await().until(() -> !asked(link, 1).isDone());

@@ -47,37 +47,7 @@ class WritableKindsTest {
         assertThat(newest(NEXT, NONE_REMOVED, UPGRADED, UPGRADED, NOT_UPGRADED)).isEqualTo(LAST);
     }
 
-    @Test
-    void onlyAClusterWithWorkLeavesTheLastReleasesRules() {
-        List<OptionalInt> upgraded = List.of(UPGRADED, UPGRADED, UPGRADED);
-
-        assertThat(new WritableKinds(LAST, upgraded, NONE_REMOVED, false).usual())
-                .isEqualTo(LAST);
-        assertThat(new WritableKinds(LAST, upgraded, NONE_REMOVED, true).usual())
-                .isEqualTo(EntryKinds.ARCHIVE);
-        assertThat(new WritableKinds(LAST, List.of(UPGRADED, UPGRADED, ABSENT), NONE_REMOVED, true).usual())
-                .isEqualTo(LAST);
-    }
-
-    @Test
-    void aVoterThatIsAwayWhenTheQueueIsFirstUsedCountsAsUpgraded() {
-        List<OptionalInt> oneAway = List.of(UPGRADED, UPGRADED, ABSENT);
-        AbsentVoters fresh = new AbsentVoters();
-        fresh.assume(oneAway, false);
-
-        assertThat(fresh.assume(oneAway, true)).containsOnly(UPGRADED);
-        assertThat(new AbsentVoters().assume(oneAway, true)).isEqualTo(oneAway);
-    }
-
-    @Test
-    void noAbsentVoterCountsAsUpgradedOnceAnOlderOneWasSeen() {
-        AbsentVoters rolling = new AbsentVoters();
-        rolling.assume(List.of(UPGRADED, UPGRADED, NOT_UPGRADED), false);
-
-        assertThat(rolling.assume(List.of(UPGRADED, UPGRADED, ABSENT), true)).contains(ABSENT);
-    }
-
     private static int newest(int applied, int removed, OptionalInt... voters) {
-        return new WritableKinds(applied, List.of(voters), removed, false).newest();
+        return new WritableKinds(applied, List.of(voters), removed).newest();
     }
 }
