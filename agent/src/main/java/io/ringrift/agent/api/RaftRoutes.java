@@ -7,10 +7,10 @@ import static io.ringrift.agent.http.validation.Shape.required;
 
 import io.ringrift.agent.api.state.QueueDocuments;
 import io.ringrift.agent.gateway.api.RaftApi;
+import io.ringrift.agent.gateway.api.RaftApi.BackupBody;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
-import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
@@ -55,6 +55,7 @@ final class RaftRoutes {
                         "/raft/snapshot",
                         Body.NONE,
                         request -> raft.snapshot(false).map(Reply::ok)),
+                change("/raft/repair", Body.NONE, request -> raft.repair().map(Reply::ok)),
                 new Route(
                         "GET",
                         "/raft/backup",
@@ -102,7 +103,9 @@ final class RaftRoutes {
         return Optional.ofNullable(((JsonObject) request.body()).getString("to"));
     }
 
-    private static Reply binary(StreamedBody content) {
-        return new Reply.Growing("application/octet-stream", content);
+    private static Reply binary(BackupBody backup) {
+        Map<String, String> headers =
+                backup.lacking() == 0 ? Map.of() : Map.of(BackupBody.LACKING, Long.toString(backup.lacking()));
+        return new Reply.Growing("application/octet-stream", headers, backup.pieces());
     }
 }

@@ -31,7 +31,8 @@ final class BackupTasks {
         }
         Path partial = store.newPartial(clock.instant());
         try {
-            try (InputStream backup = cluster.backup()) {
+            ClusterClient.Download download = cluster.backup();
+            try (InputStream backup = download.content()) {
                 BackupStore.write(backup, partial);
             }
             boolean holdsData = BackupStore.verify(partial);
@@ -43,7 +44,11 @@ final class BackupTasks {
                 return "The replicated state is empty, so nothing was saved.";
             }
             Path saved = store.add(partial, before.group(), clock.instant(), keep);
-            return "Saved " + store.name(saved) + " (" + Files.size(saved) + " bytes).";
+            return "Saved " + store.name(saved) + " (" + Files.size(saved) + " bytes)."
+                    + (download.lacking() == 0
+                            ? ""
+                            : " It lacks " + download.lacking()
+                                    + " finished items, whose files are damaged: see the condition FaultFree.");
         } finally {
             Files.deleteIfExists(partial);
         }

@@ -1,5 +1,6 @@
 package io.ringrift.agent.backup;
 
+import io.ringrift.agent.gateway.api.RaftApi.BackupBody;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -76,8 +77,12 @@ final class ClusterClient {
         }
     }
 
-    InputStream backup() throws IOException {
-        return answer(open("/raft/backup"));
+    /** @param lacking the number of finished items that the voter could not read */
+    record Download(InputStream content, long lacking) {}
+
+    Download backup() throws IOException {
+        HttpURLConnection request = open("/raft/backup");
+        return new Download(answer(request), request.getHeaderFieldLong(BackupBody.LACKING, 0));
     }
 
     /** Fails, and changes nothing, if the state no longer waits for a restore. */

@@ -19,6 +19,8 @@ public record Fault(Kind kind, String member, Optional<String> peer, String mess
         /** The member's disk refuses writes, hangs, or is much slower than another voter's. */
         SLOW_DISK,
         /** The voter's answers are often late, unlike those of the other voters. */
-        PACKET_LOSS
+        PACKET_LOSS,
+        /** The voter cannot read some of its finished work. */
+        DAMAGED_RESULTS
     }
 }

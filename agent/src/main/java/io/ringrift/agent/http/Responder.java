@@ -159,6 +159,7 @@ public final class Responder {
     private void growing(Exchange exchange, Reply.Growing growing) {
         HttpServerResponse response = exchange.request().response();
         count(exchange, 200);
+        growing.headers().forEach(response::putHeader);
         response.putHeader(HttpHeaders.CONTENT_TYPE, growing.contentType())
                 .putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE)
                 .putHeader(TYPE_OPTIONS, NO_SNIFF)

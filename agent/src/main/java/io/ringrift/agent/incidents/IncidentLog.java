@@ -57,9 +57,11 @@ public final class IncidentLog {
 
     /** A fault has begun. Those of pool members do not count. */
     public synchronized void faultBegan(Fault fault, AgentView view) {
-        if (view.members().stream()
-                .anyMatch(member ->
-                        member.nodeId().equals(fault.member()) && member.pool().isEmpty())) {
+        // Damaged results say nothing about the protocols, and are found anew whenever Raft starts.
+        if (fault.kind() != Fault.Kind.DAMAGED_RESULTS
+                && view.members().stream()
+                        .anyMatch(member -> member.nodeId().equals(fault.member())
+                                && member.pool().isEmpty())) {
             add(Kind.FAULT, fault.member(), false, view.now());
         }
     }

@@ -4,7 +4,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** An answer of any size, which is taken piece by piece. On the event loop that asked. */
 public final class Download {
@@ -32,6 +34,13 @@ public final class Download {
     /** HTTP's. */
     public int status() {
         return response.statusCode();
+    }
+
+    /** The headers that RingRift has defined, which are passed on with the body. */
+    public Map<String, String> ownHeaders() {
+        return response.headers().names().stream()
+                .filter(name -> name.startsWith("Ringrift-"))
+                .collect(Collectors.toMap(name -> name, response::getHeader));
     }
 
     /** The next bytes; none at the end. To be asked for one after the other. Fails where it was cut. */

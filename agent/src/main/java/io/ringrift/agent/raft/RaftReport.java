@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param previousVoters while the voters change, those before the change; a majority of them must agree too
  * @param followers by peer, what the leader knows of the others; empty where this peer does not lead
  * @param diskUse empty while no peer is wanted
- * @param damaged what the disk held of the replicated state cannot be read, wholly or in part
+ * @param damaged the log was deleted, or no peer can start because no snapshot can be read. A file of finished work never causes this
  * @param reach which other voters it gets through to; empty unless it is one of several voters
  * @param health which voters do much worse than the others
  * @param problem the code of the trouble, if it has one

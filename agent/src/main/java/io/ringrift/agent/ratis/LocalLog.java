@@ -8,6 +8,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.compat.WritableKinds;
+import io.ringrift.agent.state.finished.FinishedDamage;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.tables.StateUse;
@@ -138,6 +139,20 @@ public final class LocalLog implements StateLog {
     }
 
     @Override
+    public <T> T readStale(Function<ReplicatedState, T> read) {
+        if (!running().hasState()) {
+            throw new StateLogException(
+                    StateLogException.Kind.NOT_LEADER, "This voter is joining, and has no copy of the state yet.");
+        }
+        return readLocal(read);
+    }
+
+    /** Finds the finished items that this voter cannot read. Blocks on the disk. */
+    public FinishedDamage checkFiles() {
+        return running().checkFiles();
+    }
+
+    @Override
     public StateUse use() {
         return running().read(ReplicatedState::use);
     }
@@ -185,6 +200,10 @@ public final class LocalLog implements StateLog {
                 "ringrift_state_clock_ahead_seconds",
                 "How far this node's clock is ahead of the replicated state's time.",
                 this::clockAheadSeconds);
+        metrics.gauge(
+                "ringrift_work_unreadable",
+                "Finished items that this voter cannot read from its files.",
+                () -> peer.get().map(running -> running.damage().items().size()).orElse(0));
         List.of("keys", "work", "jobs", "locks", "bytes")
                 .forEach(what -> metrics.gauge(
                         "ringrift_state_" + what,

@@ -12,7 +12,9 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.WorkEvents;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
+import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.finished.UnreadableRowException;
+import io.ringrift.agent.state.finished.io.FileChecker;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.io.BufferedInputStream;
@@ -22,13 +24,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -52,6 +57,7 @@ final class PeerStateMachine extends BaseStateMachine {
 
     private final SnapshotKeeper snapshots;
     private final ReplicatedState state;
+    private final FileChecker files;
     private final StateLock lock = new StateLock();
     private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
     private final Runnable changed;
@@ -80,9 +86,12 @@ final class PeerStateMachine extends BaseStateMachine {
             LongConsumer purge,
             Runnable restoreStep,
             PeerHooks hooks) {
-        this.snapshots = new SnapshotKeeper(purge, this::isOnlyVoter);
+        this.snapshots = new SnapshotKeeper(purge, this::isOnlyVoter, this::slowestCommit);
         this.state = new ReplicatedState(
                 new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten), lock, snapshots.archive());
+        this.files = new FileChecker(
+                snapshots.archive(),
+                () -> read(applied -> applied.work().archived().index().all()));
         state.onRestoreStep(restoreStep);
         this.clock = clock;
         this.changed = changed;
@@ -128,22 +137,34 @@ final class PeerStateMachine extends BaseStateMachine {
         return appliedKind;
     }
 
-    /** Whether a file of finished work could not be read. */
-    boolean isDamaged() {
-        return snapshots.archive().isDamaged();
+    FileChecker files() {
+        return files;
     }
 
     private boolean isOnlyVoter() {
+        return division()
+                .filter(own -> own.getRaftConf().getAllPeers().size() == 1)
+                .isPresent();
+    }
+
+    /** The last entry that every voter is known to have. The leader tells the followers about once a second. */
+    private long slowestCommit() {
+        return division().stream()
+                .flatMap(own -> own.getCommitInfos().stream()
+                        .filter(info -> own.getRaftConf()
+                                        .getPeer(RaftPeerId.valueOf(
+                                                info.getServer().getId()))
+                                != null))
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private Optional<RaftServer.Division> division() {
         try {
-            return getServer()
-                            .join()
-                            .getDivision(getGroupId())
-                            .getRaftConf()
-                            .getAllPeers()
-                            .size()
-                    == 1;
+            return Optional.of(getServer().join().getDivision(getGroupId()));
         } catch (IOException closed) {
-            return false;
+            return Optional.empty();
         }
     }
 
@@ -158,6 +179,7 @@ final class PeerStateMachine extends BaseStateMachine {
                         () -> {
                             snapshots.open(raftStorage);
                             snapshots.load(this::load);
+                            snapshots.deleteReplaced(storedItems());
                             snapshots.archive().resume();
                             snapshots.look(size);
                             SnapshotInfo loaded = snapshots.files().getLatestSnapshot();
@@ -192,17 +214,21 @@ final class PeerStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        snapshots.deleteReplaced();
         snapshots.load(this::load);
         if (state.isLoading()) {
             throw new IOException("the snapshot that the leader sent cannot be read");
         }
+        snapshots.deleteReplaced(storedItems());
         snapshots.archive().resume();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         }
         changed.run();
+    }
+
+    private List<FinishedItem> storedItems() {
+        return read(loaded -> loaded.work().archived().stored());
     }
 
     @Override
@@ -259,7 +285,13 @@ final class PeerStateMachine extends BaseStateMachine {
             if (!applied.results().isEmpty()) {
                 clock.applied(state.nowMillis(), transaction.getStateMachineContext() != null);
             }
-        } catch (NewerEntryException | UnreadableRowException stuck) {
+        } catch (UnreadableRowException stuck) {
+            failed.accept(new IOException(
+                    "This voter lacks the row of a finished item that an entry needs, and its leader has not supplied it."
+                            + " Its data is kept. Put the file back, or replace this voter's volume. The cause: "
+                            + stuck.getMessage()));
+            throw stuck;
+        } catch (NewerEntryException stuck) {
             failed.accept(stuck);
             // Ratis closes the peer.
             throw stuck;
@@ -311,6 +343,7 @@ final class PeerStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
+        files.close();
         snapshots
                 .idle()
                 .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS)
@@ -336,6 +369,7 @@ final class PeerStateMachine extends BaseStateMachine {
 
     /** How much room there is on the disk; looks at it. */
     DiskShare lookAtDisk() {
+        files.watch();
         DiskShare now = snapshots.look(size);
         if (snapshots.makesRoom(size)) {
             snapshot();

@@ -52,6 +52,11 @@ public interface StateLog {
     /** Reads what was applied here, which may be stale; return quickly. Throws {@link StateLogException} if no peer runs here, or its state is loading. */
     <T> T readLocal(Function<ReplicatedState, T> read);
 
+    /** The same for a client's stale read. It also throws while this voter is joining, and would say that nothing exists. */
+    default <T> T readStale(Function<ReplicatedState, T> read) {
+        return readLocal(read);
+    }
+
     /** How full the state is, also while it is loading. Throws {@link StateLogException} if no peer runs here. */
     default StateUse use() {
         return readLocal(ReplicatedState::use);

@@ -159,7 +159,7 @@ final class TestAgent implements AutoCloseable {
                 new PeerService(loop, now::get, "boot1", announcements::add),
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
-                new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
+                new RaftOperations(vertx, view::get, raft.localLog(), state, state, peers()),
                 () -> Incidents.NONE,
                 List::of,
                 new RelayRoute(view::get, now::get, peers(), new HealthChecks(peers(), () -> true)),

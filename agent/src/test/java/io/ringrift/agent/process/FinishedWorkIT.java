@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,14 +36,6 @@ class FinishedWorkIT {
             agent.withDefaultMemory();
         }
         return cluster;
-    }
-
-    private static List<Path> files(AgentProcess agent) throws IOException {
-        try (Stream<Path> all = Files.walk(agent.directory())) {
-            return all.filter(file -> file.getFileName().toString().matches("finished-\\d+\\.zip"))
-                    .sorted()
-                    .toList();
-        }
     }
 
     @Test
@@ -84,17 +75,15 @@ class FinishedWorkIT {
             assertThat(cluster.agents()).noneMatch(agent -> agent.output().contains("cannot be read"));
 
             cluster.awaitVoters(List.of("n-0", "n-1", "n-2"));
-            Path damaged = files(second).getFirst();
+            Path damaged = FinishedWorkLoad.files(second).getFirst();
             Files.write(damaged, new byte[(int) Files.size(damaged)]);
             assertThat(new StateClient(second)
                             .get("/work/job-0?consistency=stale")
                             .expect(500)
                             .getString("error"))
                     .contains("job-0", damaged.toString());
-            await().atMost(AgentCluster.PATIENCE).until(() -> second.output().contains("copied from the other voters"));
-            await().atMost(Duration.ofMinutes(3))
-                    .ignoreExceptions()
-                    .until(() -> !Files.exists(damaged) || Files.readAllBytes(damaged)[0] != 0);
+            new StateClient(second).post("/raft/repair", "").expect(200);
+            FinishedWorkLoad.awaitWhole(second);
             assertKept(second, "job", count, bytes);
 
             byte[] backup = new StateClient(third).bytes("/raft/backup");

@@ -5,12 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs jobs whose results follow from their ids, and checks what is read, over plain HTTP. */
 public final class FinishedWorkLoad {
@@ -115,5 +120,43 @@ public final class FinishedWorkLoad {
                 .ignoreExceptions()
                 .until(() -> new StateClient(agent).send(method, path, body, headers), answer -> answer.status() < 300)
                 .json();
+    }
+
+    /** The agent's files of finished work, oldest first. */
+    public static List<Path> files(AgentProcess agent) throws IOException {
+        try (Stream<Path> all = Files.walk(agent.directory())) {
+            return all.filter(file -> file.getFileName().toString().matches("finished-\\d+\\.zip"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** The message of the agent's own fault of damaged results. */
+    static Optional<String> damage(AgentProcess agent) {
+        return agent.get("/status").orElseThrow().getJsonArray("faults", new JsonArray()).stream()
+                .map(JsonObject.class::cast)
+                .filter(fault -> fault.getString("kind").equals("damaged-results")
+                        && fault.getString("member").equals(agent.nodeId()))
+                .map(fault -> fault.getString("message"))
+                .findFirst();
+    }
+
+    static String awaitDamage(AgentProcess agent) {
+        return await().atMost(AgentCluster.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> damage(agent), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    static void awaitWhole(AgentProcess agent) {
+        await().atMost(AgentCluster.PATIENCE).until(() -> damage(agent).isEmpty());
+    }
+
+    /** The content of a file of finished work with one bit changed, which a row's checksum covers. */
+    public static byte[] withChangedRow(byte[] file) {
+        byte[] changed = file.clone();
+        // The first row begins behind a header of about 35 bytes.
+        changed[64] ^= 1;
+        return changed;
     }
 }

@@ -18,6 +18,7 @@ import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.ratis.transport.WireFactory;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.finished.FinishedDamage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -99,7 +100,8 @@ final class LoneFollower implements AutoCloseable {
                         RaftTimes.of(RaftProfile.DEFAULT),
                         root,
                         Slowdown.NONE,
-                        () -> false));
+                        () -> false,
+                        () -> FinishedDamage.NONE));
     }
 
     /** The connections of one of its peers; they lead to this follower only. */

@@ -29,6 +29,24 @@ class FrozenKindsIT {
         }
     }
 
+    @Test
+    void suppliedRowsChangeNothingAtAVoterThatDoesNotKnowThem() throws Exception {
+        try (ReleasedState before = new ReleasedState(ReleasedVersion.agentJar())) {
+            for (int seed = 0; seed < SEEDS / 5; seed++) {
+                before.clear();
+                ReplicatedState now = new ReplicatedState();
+                for (byte[] drawn : ReplicatedStateProperties.entries(new Random(seed), true, true)) {
+                    for (byte[] plain : SuppliedEntries.split(drawn)) {
+                        byte[] entry = SuppliedEntries.withRows(plain, now);
+                        before.apply(entry);
+                        now.apply(entry);
+                    }
+                }
+                assertThat(Replica.snapshot(now)).as("seed %d", seed).isEqualTo(before.snapshot());
+            }
+        }
+    }
+
     private static void compare(ReleasedState before, int seed) throws Exception {
         ReplicatedState now = new ReplicatedState();
         int newest = before.newestKind();

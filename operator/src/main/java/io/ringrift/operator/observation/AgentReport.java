@@ -72,7 +72,7 @@ public record AgentReport(
     /** Its fallbacks, and the faults that the cluster works around. Those of pool members hold no gate. */
     public List<String> workarounds() {
         Stream<String> ofMembers = faults.stream()
-                .filter(fault -> view.containsKey(fault.member()))
+                .filter(fault -> fault.holdsGates() && view.containsKey(fault.member()))
                 .map(Fault::message);
         return Stream.concat(fallbacks.stream(), ofMembers).toList();
     }

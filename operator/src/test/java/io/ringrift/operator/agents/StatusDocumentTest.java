@@ -24,14 +24,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusDocumentTest {
     @Test
-    void faultsOfAnyKindHoldTheGateUnlessAPoolMemberHasThem() {
+    void faultsHoldTheGateExceptDamagedResultsAndThoseOfPoolMembers() {
         var report = StatusDocument.read("""
                 {"node_id": "demo-0", "peers": [{"node_id": "demo-1"}], "faults": [
                   {"kind": "newer", "member": "demo-1", "peer": null, "message": "Slow."},
+                  {"kind": "damaged-results", "member": "demo-1", "peer": null, "message": "Damaged."},
                   {"kind": "broken-link", "member": "pool-x", "peer": "demo-1", "message": "Cut."}]}
                 """).report();
 
-        assertThat(report.faults()).hasSize(2);
+        assertThat(report.faults()).hasSize(3);
         assertThat(report.workarounds()).containsExactly("Slow.");
     }
 

@@ -56,7 +56,7 @@ class ElectoratesTest {
         var running = peer("demo-1", 3, "demo-0", "demo-1", "demo-2").withAppliedIndex(OptionalLong.of(7));
         var seen = three(
                 Reports.withRaft(healthy("demo-0", 1, "demo-1", 4), running.withAppliedIndex(OptionalLong.empty()))
-                        .withFaults(List.of(new Fault("demo-0", "Full."))),
+                        .withFaults(List.of(new Fault("slow-disk", "demo-0", "Full."))),
                 Reports.withRaft(healthy("demo-1", 1, "demo-1", 4), running),
                 Reports.withRaft(healthy("demo-2", 1, "demo-1", 4), running));
         var model = Clusters.model("{stage: 4, replicas: 3, storage: {size: 1Gi}}");

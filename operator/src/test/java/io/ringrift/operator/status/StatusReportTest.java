@@ -438,7 +438,7 @@ class StatusReportTest {
 
     @Test
     void aFaultThatTwoAgentsReportIsOneEvent() {
-        List<Fault> cut = List.of(new Fault("demo-0", "demo-0 cannot reach demo-2."));
+        List<Fault> cut = List.of(new Fault("broken-link", "demo-0", "demo-0 cannot reach demo-2."));
         ClusterObservation seen = three(
                 healthy("demo-0", 1, "demo-2", 4).withFaults(cut),
                 healthy("demo-1", 1, "demo-2", 4).withFaults(cut),

@@ -6,6 +6,7 @@ import io.ringrift.agent.gateway.LeaderWaitTimeout;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
 import io.ringrift.agent.gateway.api.RaftApi;
 import io.ringrift.agent.gateway.api.StateApi;
+import io.ringrift.agent.gateway.api.VoterCopies;
 import io.ringrift.agent.gateway.restore.LossGate;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.gateway.restore.Restorer;
@@ -22,6 +23,7 @@ import io.ringrift.agent.ratis.LocalLog;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.codec.Source;
+import io.ringrift.agent.state.finished.FinishedDamage;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
@@ -31,6 +33,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,18 +49,28 @@ public final class RaftOperations implements RaftApi {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_DOCUMENT = 64 << 10;
 
+    private final System.Logger logger = System.getLogger(RaftOperations.class.getName());
     private final Vertx vertx;
     private final Supplier<AgentView> view;
     private final LocalLog log;
+    private final StateApi state;
+    private final VoterCopies copies;
     private final PeerTransport transport;
     private final Restorer restorer;
     private final VoterPortProbe reach;
 
     public RaftOperations(
-            Vertx vertx, Supplier<AgentView> view, LocalLog log, StateApi state, PeerTransport transport) {
+            Vertx vertx,
+            Supplier<AgentView> view,
+            LocalLog log,
+            StateApi state,
+            VoterCopies copies,
+            PeerTransport transport) {
+        this.copies = copies;
         this.vertx = vertx;
         this.view = view;
         this.log = log;
+        this.state = state;
         this.transport = transport;
         this.restorer = new Restorer(vertx, state, new VoterMemoryQuery(view, transport));
         this.reach = new VoterPortProbe(vertx, view);
@@ -112,7 +125,17 @@ public final class RaftOperations implements RaftApi {
     }
 
     @Override
-    public Future<StreamedBody> backup(boolean stale, boolean handed) {
+    public Future<JsonObject> repair() {
+        return checkFiles().compose(damage -> new ResultRepair(state, copies, view.get(), damage.items()).run());
+    }
+
+    private Future<FinishedDamage> checkFiles() {
+        return vertx.executeBlocking(log::checkFiles, false)
+                .recover(failure -> Future.failedFuture(noQuorum(failure.getMessage())));
+    }
+
+    @Override
+    public Future<BackupBody> backup(boolean stale, boolean handed) {
         if (stale) {
             return dump();
         }
@@ -125,18 +148,34 @@ public final class RaftOperations implements RaftApi {
                             case Outcome.Answered _ -> dump();
                             case Outcome.Failed failed -> Future.failedFuture(error(failed.exception()));
                         }),
-                leader ->
-                        ask(leader, new JsonObject().put("operation", "backup")).map(answer -> answer::next));
+                leader -> ask(leader, new JsonObject().put("operation", "backup"))
+                        .map(answer -> new BackupBody(
+                                answer::next,
+                                Long.parseLong(answer.ownHeaders().getOrDefault(BackupBody.LACKING, "0")))));
     }
 
     /** On a worker's threads: there may be much to compress. */
-    private Future<StreamedBody> dump() {
+    private Future<BackupBody> dump() {
         Optional<String> lost = new LossGate(view, log).problem();
         if (lost.isPresent()) {
             // An empty backup could replace a good one.
             return Future.failedFuture(LossGate.error(lost.get()));
         }
-        return vertx.executeBlocking(() -> log.readLocal(ReplicatedState::backup))
+        // A backup begins with its number of items, so damage has to be known before.
+        return checkFiles().compose(damage -> {
+            if (!damage.isNone()) {
+                logger.log(
+                        Level.WARNING,
+                        "[Raft] This backup lacks {0} finished items. {1}",
+                        Integer.toString(damage.items().size()),
+                        damage.describe(view.get().nodeId()));
+            }
+            return pieces().map(pieces -> new BackupBody(pieces, damage.items().size()));
+        });
+    }
+
+    private Future<StreamedBody> pieces() {
+        return vertx.executeBlocking(() -> log.readStale(ReplicatedState::backup))
                 .<StreamedBody>map(backup -> () -> vertx.executeBlocking(() -> Buffer.buffer(backup.next())))
                 .recover(failure -> Future.failedFuture(noQuorum(failure.getMessage())));
     }

@@ -28,8 +28,17 @@ public interface RaftApi {
     /** Makes this node's peer, or the leader's where there is none, take a snapshot: {@code {"node_id", "index"}}. */
     Future<JsonObject> snapshot(boolean handed);
 
+    /** Repairs the finished items that this voter cannot read: {@code {"node_id", "copied", "deleted", "remaining"}}. */
+    Future<JsonObject> repair();
+
+    /** @param lacking the number of finished items that it leaves out, because the voter cannot read them */
+    record BackupBody(StreamedBody pieces, long lacking) {
+        /** Carries that number in an answer, unless it is 0. */
+        public static final String LACKING = "Ringrift-Lacking-Items";
+    }
+
     /** Everything that users put into the replicated state. @param stale as it is here, without asking the leader */
-    Future<StreamedBody> backup(boolean stale, boolean handed);
+    Future<BackupBody> backup(boolean stale, boolean handed);
 
     /** How large a backup this agent can receive now. */
     Future<Body.Upload.Limit> uploadLimit();

@@ -56,11 +56,16 @@ public final class AnswerLimit {
         try {
             return answer.get().encode();
         } catch (UnreadableRowException unreadable) {
-            if (unreadable.isTemporary()) {
-                throw new StateLogException(StateLogException.Kind.NOT_LEADER, StateLog.LOADING);
-            }
-            return unreadable.answer().encode();
+            return refusal(unreadable);
         }
+    }
+
+    /** Returns the encoded refusal, or throws what makes {@link #retried} ask again. */
+    public static byte[] refusal(UnreadableRowException unreadable) {
+        if (unreadable.isTemporary()) {
+            throw new StateLogException(StateLogException.Kind.NOT_LEADER, StateLog.LOADING);
+        }
+        return unreadable.answer().encode();
     }
 
     private Future<byte[]> admit(int bytes, Supplier<Future<byte[]>> ask) {

@@ -3,6 +3,7 @@ package io.ringrift.agent.http.message;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** What a handler answers. */
@@ -13,7 +14,7 @@ public sealed interface Reply {
     record Document(int status, String contentType, Buffer content) implements Reply {}
 
     /** Bytes that are made while they are sent. */
-    record Growing(String contentType, StreamedBody pieces) implements Reply {}
+    record Growing(String contentType, Map<String, String> headers, StreamedBody pieces) implements Reply {}
 
     /** The handler goes on writing to the response itself. */
     record Stream(String contentType, Consumer<HttpServerRequest> start) implements Reply {}

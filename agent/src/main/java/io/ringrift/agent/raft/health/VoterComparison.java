@@ -119,10 +119,14 @@ public final class VoterComparison {
                 .filter(voter -> examine(voter, report.voters(), reports, now))
                 .toList();
         boolean reported = lastSeen.containsKey(slowDisk(self)) || lastSeen.containsKey(packetLoss(self));
-        ownFault.look(leads && reported, now);
-        List<String> successors = faulty.contains(self) && ownFault.hasLasted(tolerated, now)
-                ? successors(report.voters(), reports, now)
-                : List.of();
+        boolean damaged = reports.containsKey(self) && reports.get(self).damaged();
+        ownFault.look(leads && (reported || damaged), now);
+        List<String> successors = List.of();
+        if (ownFault.hasLasted(tolerated, now)) {
+            successors = faulty.contains(self)
+                    ? successors(report.voters(), reports, now)
+                    : damaged ? withSoundFiles(reports) : List.of();
+        }
         boolean handsOver = backoff.allows(leads, ownFault.holds(), !successors.isEmpty(), now);
         return new HealthAssessment(List.copyOf(lastSeen.keySet()), handsOver ? successors : List.of());
     }
@@ -152,7 +156,7 @@ public final class VoterComparison {
     private List<String> successors(List<PeerId> voters, Map<PeerId, VoterHealth> reports, Duration now) {
         boolean lossy = voter(self).lossy.hasLasted(LOSSY_FOR, now);
         List<PeerId> better = reports.keySet().stream()
-                .filter(id -> !voter(id).slow.holds() && !voter(id).lossy.holds())
+                .filter(this::isWell)
                 .filter(id -> lossy
                         ? reports.get(id).findsLossy(voters.indexOf(self))
                         : isMuchFaster(voter(id), reports.get(self), now))
@@ -164,6 +168,21 @@ public final class VoterComparison {
                         .filter(id -> !reports.get(id).backsOff())
                         .map(PeerId::nodeId)
                         .toList();
+    }
+
+    /** Only the leader's files are read, so one voter with sound ones is enough. */
+    private List<String> withSoundFiles(Map<PeerId, VoterHealth> reports) {
+        return reports.keySet().stream()
+                .filter(id -> isWell(id)
+                        && !reports.get(id).damaged()
+                        && !reports.get(id).backsOff())
+                .sorted()
+                .map(PeerId::nodeId)
+                .toList();
+    }
+
+    private boolean isWell(PeerId id) {
+        return !voter(id).slow.holds() && !voter(id).lossy.holds();
     }
 
     /** An older report may be from before a slowness that all share, or from a voter that is gone. */

@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis.health;
 
 import io.ringrift.agent.cpu.Slowdown;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.raft.HealthAssessment;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
@@ -8,6 +9,7 @@ import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.health.LinkComparison;
 import io.ringrift.agent.raft.health.VoterComparison;
 import io.ringrift.agent.raft.health.VoterHealth;
+import io.ringrift.agent.state.finished.FinishedDamage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Runs the probes of one peer, and feeds its {@link VoterComparison}. Thread-safe; nothing here blocks. */
 public final class HealthMonitor {
@@ -25,6 +28,7 @@ public final class HealthMonitor {
     private final PeerId self;
     private final Slowdown slowdown;
     private final BooleanSupplier pausing;
+    private final Supplier<FinishedDamage> damage;
     private final VoterComparison comparison;
     private final DiskProbe disk;
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -32,7 +36,14 @@ public final class HealthMonitor {
     private volatile Duration probeUntil = Duration.ZERO;
     private volatile int lossyVoters;
 
-    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown, BooleanSupplier pausing) {
+    public HealthMonitor(
+            PeerId self,
+            RaftTimes times,
+            Path directory,
+            Slowdown slowdown,
+            BooleanSupplier pausing,
+            Supplier<FinishedDamage> damage) {
+        this.damage = damage;
         this.self = self;
         this.slowdown = slowdown;
         this.pausing = pausing;
@@ -53,14 +64,24 @@ public final class HealthMonitor {
     public Optional<VoterHealth> own() {
         return isOverloaded()
                 ? Optional.empty()
-                : Optional.of(new VoterHealth(disk.syncMillis(), lossyVoters, comparison.backsOff(now())));
+                : Optional.of(new VoterHealth(
+                        disk.syncMillis(),
+                        lossyVoters,
+                        comparison.backsOff(now()),
+                        !damage.get().isNone()));
     }
 
     public HealthAssessment assess(RaftReport report) {
         voters = report.voters();
         // As leader, it judges the links by its heartbeats.
-        comparison.heard(self, own().map(own -> new VoterHealth(own.syncMillis(), 0, own.backsOff())), now());
-        return comparison.assess(report, now());
+        comparison.heard(
+                self, own().map(own -> new VoterHealth(own.syncMillis(), 0, own.backsOff(), own.damaged())), now());
+        HealthAssessment compared = comparison.assess(report, now());
+        FinishedDamage found = damage.get();
+        return found.isNone()
+                ? compared
+                : compared.with(new Fault(
+                        Fault.Kind.DAMAGED_RESULTS, self.nodeId(), Optional.empty(), found.describe(self.nodeId())));
     }
 
     /** A follower has answered this leader. */

@@ -72,7 +72,10 @@ public final class GroupDirectory {
             Files.move(former.getFirst(), snapshots);
         }
         for (Path left : former) {
-            delete(left);
+            // Its files of finished work may still be needed, which is known only once the snapshot has been read.
+            if (!left.equals(replacedSnapshots())) {
+                delete(left);
+            }
         }
         delete(received);
         for (Path file : list(snapshots)) {
@@ -137,12 +140,16 @@ public final class GroupDirectory {
 
     /** Moves the snapshots out of a received one's way. Ratis would delete them before its new name is durable. */
     void setSnapshotsAside() throws IOException {
-        Files.move(snapshots, root.resolve(REPLACED));
+        Files.move(snapshots, replacedSnapshots());
+    }
+
+    Path replacedSnapshots() {
+        return root.resolve(REPLACED);
     }
 
     void deleteReplacedSnapshots() throws IOException {
         syncNames();
-        delete(root.resolve(REPLACED));
+        delete(replacedSnapshots());
     }
 
     /** Whether a peer has kept its log here: Ratis would begin an empty one where its own file is missing. */
@@ -162,6 +169,10 @@ public final class GroupDirectory {
                 .filter(Matcher::matches)
                 .mapToLong(name -> Long.parseLong(name.group(1)))
                 .min();
+    }
+
+    long logBytes() throws IOException {
+        return list(log).stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
     /** What all files here take, in bytes. */

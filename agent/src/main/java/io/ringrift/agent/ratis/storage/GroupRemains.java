@@ -119,6 +119,6 @@ final class GroupRemains {
     }
 
     private static SnapshotKeeper keeper() {
-        return new SnapshotKeeper(index -> {}, () -> true);
+        return new SnapshotKeeper(index -> {}, () -> true, () -> Long.MAX_VALUE);
     }
 }

@@ -69,6 +69,8 @@ public final class SnapshotArchive {
             return new Transfer(snapshot, () -> {});
         }
         progress.run();
+        // If this leader finds damage, it hands over to a voter that can send a whole copy.
+        needed.forEach(ArchiveFile::doubtIfLongUnchecked);
         List<FileInfo> all = new ArrayList<>(snapshot.getFiles());
         needed.stream()
                 .map(ArchiveFile::path)

@@ -127,7 +127,7 @@ public final class RelayRoute {
         return transport
                 .download(to, ask, timeout)
                 .compose(answer -> answer.status() == 200
-                        ? Future.succeededFuture(new Reply.Growing(BYTES, answer::next))
+                        ? Future.succeededFuture(new Reply.Growing(BYTES, answer.ownHeaders(), answer::next))
                         : answer.all(Body.MEDIUM_BYTES)
                                 .map(error -> new Reply.Document(answer.status(), BYTES, error)));
     }

@@ -15,6 +15,7 @@ import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,11 +43,11 @@ public record StateImage(
 
     /** Captures a snapshot without its checksum. It is encoded later, while the state goes on changing. */
     public DeferredBytes snapshot(Encoder.Each<FinishedItem> finished) {
-        return DeferredBytes.of(out -> write(out, tables.limit(), true, finished));
+        return DeferredBytes.of(out -> write(out, tables.limit(), true, finished, List.of()));
     }
 
-    /** Captures a backup in the same way. It has no limit, because that belongs to the voters, and no archive. */
-    public static DeferredBytes backup(Tables tables, long nowMillis) {
+    /** Captures a backup in the same way. It has no limit, because that belongs to the voters, and no archive. Its sweeps count the {@code lost} items as deleted. */
+    public static DeferredBytes backup(Tables tables, long nowMillis, List<FinishedItem> lost) {
         StateImage image = new StateImage(
                 0,
                 Optional.empty(),
@@ -57,7 +58,7 @@ public record StateImage(
                 EntryKinds.FIRST,
                 false,
                 tables);
-        return DeferredBytes.of(out -> image.write(out, Budget.MAX_BYTES, false, FinishedRows::writeWhole));
+        return DeferredBytes.of(out -> image.write(out, Budget.MAX_BYTES, false, FinishedRows::writeWhole, lost));
     }
 
     /**
@@ -112,7 +113,8 @@ public record StateImage(
     }
 
     /** Uses the lowest version that can hold all of it. */
-    private void write(Encoder out, long limit, boolean withCordons, Encoder.Each<FinishedItem> finished)
+    private void write(
+            Encoder out, long limit, boolean withCordons, Encoder.Each<FinishedItem> finished, List<FinishedItem> lost)
             throws IOException {
         int ofLimit = limit == Budget.MAX_BYTES ? Formats.PLAIN : Formats.LEASES;
         int version = Math.max(ofLimit, Math.max(tables.version(withCordons), deduplicator.version()));
@@ -122,6 +124,6 @@ public record StateImage(
         if (version > Formats.PLAIN) {
             out.number(limit).flag(begun);
         }
-        tables.write(out, version, withCordons, finished);
+        tables.write(out, version, withCordons, finished, lost);
     }
 }

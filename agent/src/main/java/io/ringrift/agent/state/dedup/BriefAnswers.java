@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers as they are remembered for retries: without the large documents in them, which the tables hold too. A repeat gets them from there; what was deleted or
- * forgotten since is missing in it.
+ * Answers as they are remembered for retries: without the large documents in them, which the tables hold too. A repeat gets them from there; what was deleted,
+ * forgotten or damaged since is missing in it.
  */
 final class BriefAnswers {
     /** A smaller document costs less than what is around it. */
@@ -79,7 +79,7 @@ final class BriefAnswers {
                         && found.attempt() == item.attempt()
                         && found.changedMillis() == item.changedMillis())
                 .isPresent();
-        Optional<WorkItem> present = same.map(found -> tables.work.read(found, isUnchanged));
+        Optional<WorkItem> present = same.flatMap(found -> tables.work.readForAnswer(found, isUnchanged));
         return item.with(
                 or(item.config(), EMPTY, present.map(WorkItem::config)),
                 or(item.outcome(), NOTHING, isUnchanged ? present.map(WorkItem::outcome) : Optional.empty()));

@@ -4,9 +4,12 @@ import io.ringrift.agent.state.codec.Checksums;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkLease;
 import io.ringrift.agent.state.model.WorkSummary;
 import io.ringrift.agent.state.timeline.Reading;
+import io.ringrift.agent.state.timeline.Timeline;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -103,6 +106,41 @@ public record FinishedItem(
         WorkItem held = row.with(row.timeline().withHoldMillis(holdMillis));
         WorkItem current = heldByDefault ? held : held.with(Reading.NONE);
         return current.withSweep(sweep).withNumber(number());
+    }
+
+    /** Whether this is the item's present row, and not one of an earlier end or from before an eviction was noted. */
+    public boolean hasRow(WorkItem row) {
+        return row.endNumber() == endNumber
+                && row.sequence() == sequence
+                && row.id().equals(id)
+                && row.storedBytes() == bytes;
+    }
+
+    /** Whether this voter is known to lack the row. */
+    public boolean isLost() {
+        return batch.source().lacks(key);
+    }
+
+    /** What the index knows of the item, for an answer that has to do without its row. Its documents are empty. */
+    public WorkItem withoutRow() {
+
+        return WorkItem.blank()
+                .id(id)
+                .type(type)
+                .status(status)
+                .claimant(claimant())
+                .sweep(sweep)
+                .number(number())
+                .sequence(sequence)
+                .createdMillis(createdMillis)
+                .changedMillis(changedMillis)
+                .attempts(attempt)
+                .maxAttempts(Math.max(1, attempt))
+                .config("{}".getBytes(StandardCharsets.US_ASCII))
+                .outcome("null".getBytes(StandardCharsets.US_ASCII))
+                .lease(WorkLease.NONE.withCancelled(status == Status.CANCELLED))
+                .timeline(Timeline.NONE.withSubmitter(submitter).withEndNumber(endNumber))
+                .build();
     }
 
     @Override

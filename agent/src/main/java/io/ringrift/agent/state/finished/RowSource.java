@@ -15,4 +15,9 @@ public interface RowSource {
 
     /** The number of its file; empty while the rows are in the heap. */
     OptionalLong file();
+
+    /** Whether this row is known to be missing or damaged. It does not read the disk. */
+    default boolean lacks(long key) {
+        return false;
+    }
 }

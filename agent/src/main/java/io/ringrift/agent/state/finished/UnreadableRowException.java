@@ -8,7 +8,7 @@ public final class UnreadableRowException extends RuntimeException {
 
     private final boolean temporary;
 
-    /** @param temporary the file was replaced since the read began, so a new read will succeed */
+    /** @param temporary the file was replaced, or the failure is not known to last, so a new read may succeed */
     public UnreadableRowException(String message, boolean temporary) {
         super(message, null, false, false);
         this.temporary = temporary;

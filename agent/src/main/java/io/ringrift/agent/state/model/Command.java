@@ -47,7 +47,11 @@ public sealed interface Command {
 
     /** One of the {@link RoomCommands} that change the state. */
     sealed interface OnRoom extends Command
-            permits RoomCommands.Limit, RoomCommands.Forget, RoomCommands.Withhold, RoomCommands.RestoreFinished {}
+            permits RoomCommands.Limit,
+                    RoomCommands.Forget,
+                    RoomCommands.Withhold,
+                    RoomCommands.RestoreFinished,
+                    RoomCommands.SupplyRow {}
 
     /** One of the {@link SweepCommands}. */
     sealed interface OnSweeps extends Command

@@ -48,6 +48,14 @@ public final class RoomCommands {
     /** The next bytes of a backup's finished items. They replace the present ones with the restore's last piece. */
     public record RestoreFinished(long id, int piece, byte[] content) implements Command.OnRoom {}
 
+    /**
+     * Brings the row of a finished item to every voter, so that the request behind it depends on no file. It changes
+     * nothing in the state, and so needs no kind of its own: a voter that does not know it skips it, and reads its file.
+     *
+     * @param content a piece of the row; empty if the leader cannot read it
+     */
+    public record SupplyRow(long endNumber, int piece, boolean last, byte[] content) implements Command.OnRoom {}
+
     /** Asks how many pending items wait for room. */
     public record CountWaiting() implements Command.Overview {}
 

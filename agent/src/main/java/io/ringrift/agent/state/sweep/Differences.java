@@ -6,11 +6,12 @@ import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.ShellNames;
 import io.ringrift.agent.state.model.Sweep;
-import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkSummary;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Refuses a submission that reuses a sweep's name for other work, and says what differs. */
 public final class Differences {
@@ -26,7 +27,9 @@ public final class Differences {
     }
 
     public void requireSame(Sweep sweep, Command.NewWork template) {
-        requireType("The sweep " + name, sweep.type(), template);
+        if (!sweep.type().equals(template.type())) {
+            throw otherType("The sweep " + name, sweep.type(), template);
+        }
         Map<String, Long> wanted = Sweep.Options.of(template).byName();
         sweep.options().byName().forEach((field, value) -> {
             if (!value.equals(wanted.get(field))) {
@@ -37,23 +40,24 @@ public final class Differences {
         });
     }
 
-    public void requireSame(WorkItem item, Command.NewWork template, byte[] config) {
-        requireType("The work item " + item.id(), item.type(), template);
-        int at = Arrays.mismatch(item.config(), config);
-        if (at >= 0) {
-            throw refusal(
-                    "The work item " + item.id() + " has the config " + around(item.config(), at) + ", not "
-                            + around(config, at),
-                    Map.of("field", "config", "work_id", item.id()));
+    /** @param stored the item's config; empty if it cannot be read */
+    public Refused refusal(WorkSummary item, Optional<byte[]> stored, Command.NewWork template, byte[] config) {
+        String subject = "The work item " + item.id();
+        if (!item.type().equals(template.type())) {
+            return otherType(subject, item.type(), template);
         }
+        String difference = stored.map(present -> {
+                    int at = Arrays.mismatch(present, config);
+                    return " has the config " + around(present, at) + ", not " + around(config, at);
+                })
+                .orElse(" has another config");
+        return refusal(subject + difference, Map.of("field", "config", "work_id", item.id()));
     }
 
-    private void requireType(String subject, String type, Command.NewWork template) {
-        if (!type.equals(template.type())) {
-            // A limited token may not be allowed to know the other type.
-            String present = template.terms().submitter().isEmpty() ? "the work_type " + type : "another work_type";
-            throw refusal(subject + " has " + present + ", not " + template.type(), Map.of("field", "work_type"));
-        }
+    private Refused otherType(String subject, String type, Command.NewWork template) {
+        // A limited token may not be allowed to know the other type.
+        String present = template.terms().submitter().isEmpty() ? "the work_type " + type : "another work_type";
+        return refusal(subject + " has " + present + ", not " + template.type(), Map.of("field", "work_type"));
     }
 
     private static String around(byte[] config, int at) {

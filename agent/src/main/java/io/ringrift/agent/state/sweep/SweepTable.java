@@ -7,6 +7,8 @@ import io.ringrift.agent.state.model.WorkSummary;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -133,6 +135,15 @@ public final class SweepTable {
         if (item.isOfSweep() && itemCount(item.sweep()) == 0) {
             remove(item.sweep());
         }
+    }
+
+    /** The records as they would be after these items were deleted. Nothing changes. */
+    public Collection<Sweep> afterDeleting(List<? extends WorkSummary> items) {
+        Map<String, Sweep> records = new LinkedHashMap<>();
+        all().forEach(sweep -> records.put(sweep.name(), sweep));
+        items.forEach(item -> records.computeIfPresent(
+                item.sweep(), (name, sweep) -> ItemCounts.afterDeleting(sweep, item, limits.get())));
+        return records.values();
     }
 
     public void noteReader(String name, long now) {

@@ -71,7 +71,8 @@ public final class Tables {
         return all;
     }
 
-    public void write(Encoder out, int version, boolean withCordons, Encoder.Each<FinishedItem> finished)
+    public void write(
+            Encoder out, int version, boolean withCordons, Encoder.Each<FinishedItem> finished, List<FinishedItem> lost)
             throws IOException {
         RowFormat format = RowFormat.of(version);
         keys.write(out, format.keys());
@@ -86,7 +87,7 @@ public final class Tables {
             work.retention.write(out, withCordons);
         }
         if (version >= Formats.TAGGED) {
-            work.retention.writeSweeps(out);
+            work.retention.writeSweeps(out, lost);
         }
         if (version >= Formats.ARCHIVE) {
             work.archived().write(out, finished);

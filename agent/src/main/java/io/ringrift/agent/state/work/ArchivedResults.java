@@ -75,6 +75,25 @@ public final class ArchivedResults implements ResultRules {
         }
     }
 
+    /** Takes the supplied row in place of this voter's own. Only the place of the row changes. */
+    public void supply(RoomCommands.SupplyRow command) {
+        table.supplied
+                .add(command)
+                .ifPresent(row -> finished.withEndNumber(row.endNumber())
+                        .filter(item -> item.hasRow(row))
+                        .ifPresent(item -> move(item, table.archive.add(row))));
+    }
+
+    private void move(FinishedItem item, FinishedItem copy) {
+        finished.remove(item, table.isKept(item));
+        finished.add(item.withBatch(copy.batch()).withKey(copy.key()), table.isKept(item));
+    }
+
+    /** Call it after each request other than a supplied row. */
+    public void endOfRequest() {
+        table.supplied.endOfRequest();
+    }
+
     public void withhold(RoomCommands.Withhold next) {
         Set<String> moved = new TreeSet<>(withhold.except());
         moved.addAll(next.except());

@@ -38,7 +38,10 @@ final class BulkChanges {
         List<Rejection> refused = new ArrayList<>();
         Optional<String> next = Optional.empty();
         if (by.ids().isEmpty()) {
-            next = select(by, selected);
+            if (clearsForgotten(by) && by.filter().status().orElse(Status.COMPLETED) == Status.COMPLETED) {
+                table.ended.forgotten.clear(by.filter());
+            }
+            next = select(by, by.after(), selected);
         } else {
             select(by, selected, refused);
         }
@@ -73,14 +76,29 @@ final class BulkChanges {
         }
     }
 
-    /** Selects by the filter. Returns where the next request continues. */
-    private Optional<String> select(QueueCommands.Bulk by, List<WorkSummary> selected) {
-        Filter filter = by.filter();
-        if (clearsForgotten(by) && filter.status().orElse(Status.COMPLETED) == Status.COMPLETED) {
-            table.ended.forgotten.clear(filter);
+    /**
+     * The items that a retry may select. They include those of the next request, because the selection moves on if other
+     * requests change some of them first.
+     */
+    List<WorkSummary> candidates(QueueCommands.Bulk retry) {
+        if (!retry.ids().isEmpty()) {
+            return retry.ids().stream()
+                    .flatMap(id -> table.summary(id).stream())
+                    .filter(retry.filter().scope()::contains)
+                    .toList();
         }
+        List<WorkSummary> first = new ArrayList<>();
+        List<WorkSummary> second = new ArrayList<>();
+        select(retry, retry.after(), first).ifPresent(last -> select(retry, Optional.of(last), second));
+        first.addAll(second);
+        return first;
+    }
+
+    /** Selects by the filter. Returns where the next request continues. */
+    private Optional<String> select(QueueCommands.Bulk by, Optional<String> after, List<WorkSummary> selected) {
+        Filter filter = by.filter();
         int examined = 0;
-        for (WorkSummary item : table.range(filter.prefix(), by.after())) {
+        for (WorkSummary item : table.range(filter.prefix(), after)) {
             if (filter.matches(item) && applies(by.action(), item)) {
                 selected.add(item);
             }

@@ -29,12 +29,8 @@ final class Evictions {
     }
 
     Answer apply(QueueCommands.Evict by, long now) {
-        List<FinishedItem> suspects = table.finished
-                .newestFirst()
-                .filter(item -> item.mayHaveBeenEvicted() && item.changedMillis() >= by.sinceMillis())
-                .toList();
         List<String> ids = Stream.concat(
-                        table.items().values().stream(), suspects.stream().map(item -> table.read(item, false)))
+                        table.items().values().stream(), suspects(by).map(item -> table.read(item, false)))
                 .filter(item -> isHeld(item, by) || affected(item, by).isPresent())
                 .map(WorkItem::id)
                 .toList();
@@ -47,6 +43,13 @@ final class Evictions {
             }
         }
         return new QueueAnswers.Evicted(ids.stream().limit(MAX_NAMED).toList(), ids.size());
+    }
+
+    /** The finished items whose history the report may concern. */
+    Stream<FinishedItem> suspects(QueueCommands.Evict by) {
+        return table.finished
+                .newestFirst()
+                .filter(item -> item.mayHaveBeenEvicted() && item.changedMillis() >= by.sinceMillis());
     }
 
     private static boolean isHeld(WorkItem item, QueueCommands.Evict by) {

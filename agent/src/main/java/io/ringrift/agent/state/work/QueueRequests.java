@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 public final class QueueRequests {
     public final OutsideWorkers outside = new OutsideWorkers();
     public final WorkSearch search;
+    public final NeededRows neededRows;
 
     private final WorkQueue queue;
     private final WorkTable table;
@@ -43,6 +44,7 @@ public final class QueueRequests {
         this.sweeps = new SweepSearch(table.sweeps, table.space.sweeps);
         this.sweepSubmissions = new SweepSubmissions(table, submissions);
         this.bulk = new BulkChanges(queue, table, sweeps);
+        this.neededRows = new NeededRows(table, bulk, evictions, sweepSubmissions);
         this.search = new WorkSearch(table, queue.types, sweeps);
     }
 

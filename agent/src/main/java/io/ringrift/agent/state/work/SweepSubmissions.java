@@ -90,12 +90,16 @@ final class SweepSubmissions {
     }
 
     private Receipt plan(SweepCommands.Submit by, SweepCommands.Item wanted, Plan plan, long now) {
-        String id = Sweep.idPrefix(by.name()) + wanted.number();
+        String id = id(by, wanted);
         WorkSummary item = table.summary(id).orElse(null);
         if (item != null) {
-            if (!item.type().equals(by.template().type()) || !item.hasConfig(wanted.config())) {
-                new Differences(by.name(), table.rules)
-                        .requireSame(table.read(item, false), by.template(), wanted.config());
+            if (differs(item, by, wanted)) {
+                throw new Differences(by.name(), table.rules)
+                        .refusal(
+                                item,
+                                table.readForAnswer(item, false).map(WorkItem::config),
+                                by.template(),
+                                wanted.config());
             }
             if (!item.isOfSweep()) {
                 count(by, wanted, plan);
@@ -112,6 +116,21 @@ final class SweepSubmissions {
                 .withSweep(plan.sweep.name())
                 .withNumber(wanted.number()));
         return new Receipt(id, WorkItem.Status.PENDING, isNew ? Disposition.CREATED : Disposition.CREATED_AGAIN);
+    }
+
+    /** The existing item for which the request is going to be refused. */
+    Optional<WorkSummary> firstDifferent(SweepCommands.Submit by) {
+        return by.items().stream()
+                .flatMap(wanted -> table.summary(id(by, wanted)).filter(item -> differs(item, by, wanted)).stream())
+                .findFirst();
+    }
+
+    private static String id(SweepCommands.Submit by, SweepCommands.Item wanted) {
+        return Sweep.idPrefix(by.name()) + wanted.number();
+    }
+
+    private static boolean differs(WorkSummary item, SweepCommands.Submit by, SweepCommands.Item wanted) {
+        return !item.type().equals(by.template().type()) || !item.hasConfig(wanted.config());
     }
 
     /** Returns whether the sweep never had this number. */

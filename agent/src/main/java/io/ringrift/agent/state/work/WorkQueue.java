@@ -215,7 +215,7 @@ public final class WorkQueue {
         if (found.status() == Status.COMPLETED || found.status() == Status.FAILED) {
             throw WorkErrors.wrongState(found, "cancelled");
         }
-        WorkItem item = table.read(found, true);
+        WorkItem item = table.shown(found);
         return new Answer.Work(item.lease().cancelled() ? item : attempts.store(item.cancelled(now), now));
     }
 
@@ -228,7 +228,7 @@ public final class WorkQueue {
 
     /** @throws Refused where somebody holds it */
     public Answer delete(String id, long now) {
-        WorkItem item = table.present(id);
+        WorkItem item = table.shown(table.presentSummary(id));
         remove(id, now);
         return new Answer.Work(item);
     }
@@ -256,12 +256,12 @@ public final class WorkQueue {
     }
 
     /**
-     * Reads an item while an entry is applied.
+     * Reads an item for the answer to an entry. Empty if its file is damaged.
      *
      * @param whole if false, only the start of the outcome is needed
      */
-    public WorkItem read(WorkSummary summary, boolean whole) {
-        return table.read(summary, whole);
+    public Optional<WorkItem> readForAnswer(WorkSummary summary, boolean whole) {
+        return table.readForAnswer(summary, whole);
     }
 
     /** Finished items go there from now on. */

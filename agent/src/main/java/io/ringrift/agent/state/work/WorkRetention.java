@@ -2,6 +2,7 @@ package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -132,9 +133,10 @@ public final class WorkRetention {
         return List.of(ended.rows(), stopping.rows());
     }
 
-    public void writeSweeps(Encoder out) throws IOException {
+    /** @param lost the items that a backup lacks */
+    public void writeSweeps(Encoder out, List<FinishedItem> lost) throws IOException {
         RowSchemas.SWEEP_LIMITS.codec().write(out, table.rules.sweeps());
-        out.many(table.sweeps.all(), RowSchemas.SWEEP.codec()::write);
+        out.many(table.sweeps.afterDeleting(lost), RowSchemas.SWEEP.codec()::write);
     }
 
     public TableReader sweepRows() {

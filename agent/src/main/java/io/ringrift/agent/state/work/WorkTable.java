@@ -4,6 +4,8 @@ import io.ringrift.agent.state.finished.Archive;
 import io.ringrift.agent.state.finished.FinishedIndex;
 import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.finished.Prepared;
+import io.ringrift.agent.state.finished.SuppliedRows;
+import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
@@ -43,6 +45,7 @@ public final class WorkTable {
     final FinishedIndex finished = new FinishedIndex();
     final ArchivedResults archived = new ArchivedResults(this);
     final EndedWork ended = new EndedWork();
+    final SuppliedRows supplied = new SuppliedRows();
     Rules rules = Rules.INITIAL;
     Archive archive = Archive.inHeap();
     WorkObserver observer = WorkObserver.NONE;
@@ -186,6 +189,23 @@ public final class WorkTable {
     /** Refuses with NOT_FOUND if there is none. It may read the disk, so call it before a command changes anything. */
     public WorkItem present(String id) {
         return read(presentSummary(id), true);
+    }
+
+    /** Reads an item that only an answer shows, so a damaged file must not keep its entry from being applied. */
+    Optional<WorkItem> readForAnswer(WorkSummary summary, boolean whole) {
+        if (summary instanceof FinishedItem item && supplied.isLackedByLeader(item)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(read(summary, whole));
+        } catch (UnreadableRowException reported) {
+            return Optional.empty();
+        }
+    }
+
+    /** The whole item for an answer, or what the index knows of it. */
+    WorkItem shown(WorkSummary summary) {
+        return readForAnswer(summary, true).orElseGet(() -> ((FinishedItem) summary).withoutRow());
     }
 
     /** @param whole if false, only the start of the outcome is needed */

@@ -38,6 +38,7 @@ final class SimulatedVoters {
         double loss;
         long distanceMillis;
         boolean reports = true;
+        boolean damaged;
 
         private final PeerId id;
         private final VoterComparison comparison;
@@ -94,7 +95,7 @@ final class SimulatedVoters {
         private Optional<VoterHealth> health() {
             int lossy = this != leader && leader.comparison.wantsProbes(now) ? links.lossyVoters() : 0;
             return VoterHealth.decode(
-                    reports ? new VoterHealth(measuredMillis, lossy, comparison.backsOff(now)).encode() : 0);
+                    reports ? new VoterHealth(measuredMillis, lossy, comparison.backsOff(now), damaged).encode() : 0);
         }
 
         private void assess() {

@@ -33,6 +33,16 @@ class VoterComparisonTest {
     }
 
     @Test
+    void aLeaderWithDamagedFilesHandsOverOnlyToASoundVoter() {
+        voters.nodes.forEach(node -> node.damaged = true);
+        assertThat(voters.run(120)).isZero();
+
+        voters.nodes.getLast().damaged = false;
+        assertThat(voters.run(120)).isOne();
+        assertThat(voters.leader).isSameAs(voters.nodes.getLast());
+    }
+
+    @Test
     void aLeaderThatLosesPacketsHandsOverAndIsNamed() {
         voters.leader.loss = 0.3;
         assertThat(voters.run(10)).isOne();

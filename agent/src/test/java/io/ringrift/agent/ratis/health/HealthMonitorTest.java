@@ -6,6 +6,7 @@ import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.state.finished.FinishedDamage;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,8 @@ class HealthMonitorTest {
                 RaftTimes.of(RaftProfile.DEFAULT),
                 directory,
                 Slowdown.NONE,
-                restoring::get);
+                restoring::get,
+                () -> FinishedDamage.NONE);
         assertThat(monitor.own()).isEmpty();
 
         restoring.set(false);

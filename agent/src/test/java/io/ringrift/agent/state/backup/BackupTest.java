@@ -66,7 +66,7 @@ class BackupTest {
     }
 
     private static byte[] backup(Tables tables) {
-        return Replica.backup(Backup.of(StateImage.backup(tables, 0)));
+        return Replica.backup(Backup.of(StateImage.backup(tables, 0, List.of())));
     }
 
     private static RestoreNeeds needs(byte[] backup) throws IOException {

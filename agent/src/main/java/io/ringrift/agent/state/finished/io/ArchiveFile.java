@@ -1,32 +1,35 @@
 package io.ringrift.agent.state.finished.io;
 
+import io.ringrift.agent.state.finished.FinishedDamage;
+import io.ringrift.agent.state.finished.FinishedItem;
 import io.ringrift.agent.state.finished.RowSource;
 import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One file of finished work. It is written once, and never changed. Thread-safe. */
+/** One file of finished work. Its rows never change. Thread-safe. */
 public final class ArchiveFile implements RowSource {
     private static final Pattern NAME = Pattern.compile("finished-(\\d{1,18})\\.zip(\\.md5)?");
 
     final long number;
+    final FileDamage damage;
 
     private final Path path;
     private final OpenFiles open;
     private volatile boolean retired;
-    private volatile boolean damaged;
     private volatile long keptUntilNanos = System.nanoTime();
 
     ArchiveFile(Path directory, long number, OpenFiles open) {
         this.number = number;
         this.path = directory.resolve("finished-" + number + ".zip");
         this.open = open;
+        this.damage = new FileDamage(path, System::nanoTime);
     }
 
     /** The number of such a file, or of the checksum that Ratis puts beside one that it receives. */
@@ -44,23 +47,34 @@ public final class ArchiveFile implements RowSource {
         try {
             return open.read(this, key, whole);
         } catch (IOException | IllegalArgumentException failed) {
-            throw unreadable(failed instanceof NoSuchFileException ? "it is missing" : failed.getMessage());
+            if (retired) {
+                throw new UnreadableRowException("its file was replaced", true);
+            }
+            boolean lasts = damage.failed(key, failed);
+            throw new UnreadableRowException(
+                    "the file " + path + " is damaged (" + FileDamage.cause(failed) + "). " + FinishedDamage.WAY_OUT,
+                    !lasts);
         }
     }
 
-    /** Reports the damage, unless the file is not needed any more. */
-    UnreadableRowException unreadable(String why) {
-        if (retired) {
-            return new UnreadableRowException("its file was replaced", true);
+    @Override
+    public boolean lacks(long key) {
+        return damage.lacks(key);
+    }
+
+    /** Reads these rows if the file is due for that, and remembers which of them cannot be read. */
+    synchronized void check(List<FinishedItem> items) {
+        if (!damage.isDue()) {
+            return;
         }
-        String message = "the file " + path + " is damaged (" + why + "). The voter copies the state anew if the other"
-                + " voters are a majority. Otherwise restore a backup, or delete the items that cannot be read (POST"
-                + " /work-bulk/delete).";
-        if (!damaged) {
-            damaged = true;
-            open.reportDamage(message);
-        }
-        return new UnreadableRowException(message, false);
+        // An open file stays readable after it was deleted or replaced.
+        open.close(this);
+        damage.check(items.stream().map(FinishedItem::key).toList(), key -> open.read(this, key, true));
+    }
+
+    /** Has the file checked again before it is copied, unless that was done lately. */
+    public void doubtIfLongUnchecked() {
+        damage.doubtIfLongUnchecked();
     }
 
     @Override
@@ -71,10 +85,6 @@ public final class ArchiveFile implements RowSource {
     /** 0 if it is missing. */
     long size() {
         return path.toFile().length();
-    }
-
-    boolean isDamaged() {
-        return damaged;
     }
 
     boolean isRetired() {

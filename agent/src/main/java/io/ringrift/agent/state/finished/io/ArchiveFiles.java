@@ -12,10 +12,10 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,7 +141,8 @@ public final class ArchiveFiles implements ArchiveDisk {
         if (next.batch().source() instanceof HeapRows rows) {
             ZipRows.write(
                     next.file().path(),
-                    rows.keys().stream().map(key -> new ZipRows.Row(key, rows)).toList());
+                    rows.keys().stream().map(key -> ZipRows.Row.of(key, rows)).toList());
+            next.file().damage.written();
             next.batch().moveTo(next.file());
         }
     }
@@ -170,7 +171,7 @@ public final class ArchiveFiles implements ArchiveDisk {
             requireCurrent(mark);
             adopt(batch);
         }
-        for (List<FinishedItem> merged : Merges.choose(byFile(items))) {
+        for (List<FinishedItem> merged : Merges.choose(live(items))) {
             requireCurrent(mark);
             merge(merged);
         }
@@ -180,10 +181,14 @@ public final class ArchiveFiles implements ArchiveDisk {
 
     /** The files that hold rows of these items now. */
     public static Set<ArchiveFile> filesOf(List<FinishedItem> items) {
-        Set<ArchiveFile> all = new HashSet<>();
+        return byFile(items).keySet();
+    }
+
+    static Map<ArchiveFile, List<FinishedItem>> byFile(List<FinishedItem> items) {
+        Map<ArchiveFile, List<FinishedItem>> all = new HashMap<>();
         for (FinishedItem item : items) {
             if (item.batch().source() instanceof ArchiveFile file) {
-                all.add(file);
+                all.computeIfAbsent(file, same -> new ArrayList<>()).add(item);
             }
         }
         return all;
@@ -214,12 +219,8 @@ public final class ArchiveFiles implements ArchiveDisk {
         return file;
     }
 
-    private static List<Merges.Live> byFile(List<FinishedItem> items) {
-        return items.stream()
-                .collect(
-                        Collectors.groupingBy(item -> (ArchiveFile) item.batch().source()))
-                .entrySet()
-                .stream()
+    private static List<Merges.Live> live(List<FinishedItem> items) {
+        return byFile(items).entrySet().stream()
                 .map(file -> Merges.Live.of(file.getKey(), file.getValue()))
                 .toList();
     }
@@ -232,9 +233,10 @@ public final class ArchiveFiles implements ArchiveDisk {
                         file.path(),
                         items.stream()
                                 .map(item ->
-                                        new ZipRows.Row(item.key(), item.batch().source()))
+                                        ZipRows.Row.of(item.key(), item.batch().source()))
                                 .toList());
             }
+            file.damage.written();
             items.forEach(item -> item.batch().moveTo(file));
         } catch (UnreadableRowException reported) {
             log.log(Level.DEBUG, "[Raft] Files of finished work stay as they are: {0}", reported.getMessage());
@@ -319,22 +321,22 @@ public final class ArchiveFiles implements ArchiveDisk {
 
     /** Begins to write, once the state is loaded. The log brings back what later files had, so those go. */
     public void resume() throws IOException {
-        Set<ArchiveFile> named = loaded();
-        long highest = named.stream().mapToLong(file -> file.number).max().orElse(0);
+        long highest = loaded().stream().mapToLong(file -> file.number).max().orElse(0);
         for (Path path : list()) {
             if (ArchiveFile.numberOf(path).orElseThrow() > highest) {
                 Files.deleteIfExists(path);
             }
         }
-        named.stream().filter(file -> Files.notExists(file.path())).forEach(file -> file.unreadable("it is missing"));
+
         synchronized (this) {
             lastNumber = Math.max(lastNumber, highest);
             writes = true;
         }
     }
 
-    public boolean isDamaged() {
-        return open.hasSeenDamage();
+    /** The files of the present state; none while that is being replaced. */
+    synchronized List<ArchiveFile> current() {
+        return writes ? List.copyOf(files.values()) : List.of();
     }
 
     /** What the files take, those that are no longer needed included. It reads the directory. */
@@ -347,7 +349,11 @@ public final class ArchiveFiles implements ArchiveDisk {
     }
 
     private List<Path> list() throws IOException {
-        try (Stream<Path> all = Files.list(directory())) {
+        return list(directory());
+    }
+
+    static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
             return all.filter(path -> ArchiveFile.numberOf(path).isPresent()).toList();
         }
     }

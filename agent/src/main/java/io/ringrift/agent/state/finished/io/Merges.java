@@ -25,6 +25,10 @@ final class Merges {
                     file, items, items.stream().mapToLong(FinishedItem::size).sum(), file.size());
         }
 
+        boolean isWhole() {
+            return items.stream().noneMatch(FinishedItem::isLost);
+        }
+
         boolean isSparse() {
             return bytes < fileBytes / 2;
         }
@@ -33,7 +37,7 @@ final class Merges {
     /** Returns the items of each new file. */
     static List<List<FinishedItem>> choose(List<Live> files) {
         List<Live> candidates = files.stream()
-                .filter(live -> !live.file().isDamaged() && (live.isSparse() || live.fileBytes() < SMALL_FILE))
+                .filter(live -> live.isWhole() && (live.isSparse() || live.fileBytes() < SMALL_FILE))
                 .sorted(Comparator.comparingLong(Live::bytes))
                 .toList();
         List<List<FinishedItem>> merged = new ArrayList<>();

@@ -14,7 +14,6 @@ final class OpenFiles {
 
     private final SequencedMap<ArchiveFile, ZipFile> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
     private final System.Logger log = System.getLogger(OpenFiles.class.getName());
-    private volatile boolean damaged;
 
     synchronized WorkItem read(ArchiveFile file, long key, boolean whole) throws IOException {
         if (file.isRetired()) {
@@ -40,14 +39,5 @@ final class OpenFiles {
         } catch (IOException failed) {
             log.log(Level.DEBUG, "[Raft] Failed to close {0}: {1}", file.path(), failed.toString());
         }
-    }
-
-    void reportDamage(String message) {
-        damaged = true;
-        log.log(Level.ERROR, "[Raft] Finished work cannot be read: {0}", message);
-    }
-
-    boolean hasSeenDamage() {
-        return damaged;
     }
 }

@@ -15,8 +15,11 @@ import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
@@ -29,13 +32,18 @@ final class ZipRows {
     private static final int OUTCOME_START = 2_048;
 
     private static final int MAX_ENTRY = 8 << 20;
+    private static final Pattern KEY = Pattern.compile("[0-9]{1,18}");
     private static final String REST = ".rest";
     private static final LocalDateTime NO_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     private ZipRows() {}
 
-    /** Where a row is now. */
-    record Row(long key, RowSource source) {}
+    /** A row is read only when it is written. */
+    record Row(long key, Supplier<WorkItem> content) {
+        static Row of(long key, RowSource source) {
+            return new Row(key, () -> source.read(key, true));
+        }
+    }
 
     /** Writes the file, and syncs it. Nothing is left of it after a failure. */
     static void write(Path file, List<Row> rows) throws IOException {
@@ -43,7 +51,7 @@ final class ZipRows {
         try (FileOutputStream bytes = new FileOutputStream(file.toFile());
                 ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(bytes, 64 << 10))) {
             for (Row row : rows) {
-                write(zip, row.key(), row.source().read(row.key(), true));
+                write(zip, row.key(), row.content().get());
             }
             zip.finish();
             zip.flush();
@@ -84,6 +92,16 @@ final class ZipRows {
         zip.closeEntry();
     }
 
+    static List<Long> keys(Path file) throws IOException {
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            return zip.stream()
+                    .map(ZipEntry::getName)
+                    .filter(KEY.asMatchPredicate())
+                    .map(Long::valueOf)
+                    .toList();
+        }
+    }
+
     /** @param whole if false, the row has only the start of its outcome */
     static WorkItem read(ZipFile zip, long key, boolean whole) throws IOException {
         ZipEntry entry = entry(zip, Long.toString(key));
@@ -91,7 +109,7 @@ final class ZipRows {
         fill(zip, entry, head, 0, entry.getCrc());
         Decoder in = new Decoder(head);
         if (in.number() != key) {
-            throw new IOException("the entry " + key + " holds another row");
+            throw new ZipException("the entry " + key + " holds another row");
         }
         int length = in.number(MAX_ENTRY);
         long restChecksum = in.number();
@@ -105,14 +123,14 @@ final class ZipRows {
     }
 
     private static ZipEntry entry(ZipFile zip, String name) throws IOException {
-        return Optional.ofNullable(zip.getEntry(name)).orElseThrow(() -> new IOException("it has no entry " + name));
+        return Optional.ofNullable(zip.getEntry(name)).orElseThrow(() -> new ZipException("it has no entry " + name));
     }
 
     private static void fill(ZipFile zip, ZipEntry entry, byte[] bytes, int from, long checksum) throws IOException {
         try (InputStream in = zip.getInputStream(entry)) {
             int length = bytes.length - from;
             if (in.readNBytes(bytes, from, length) < length || checksum(bytes, from) != checksum) {
-                throw new IOException("the checksum of the entry " + entry.getName() + " differs");
+                throw new ZipException("the checksum of the entry " + entry.getName() + " differs");
             }
         }
     }

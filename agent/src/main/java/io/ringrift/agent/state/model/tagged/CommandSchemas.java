@@ -182,6 +182,13 @@ public final class CommandSchemas {
             field(2, INTEGER, RoomCommands.RestoreFinished::piece),
             field(3, BYTES, RoomCommands.RestoreFinished::content));
 
+    private static final Schema<RoomCommands.SupplyRow> SUPPLY_ROW = Schema.of(
+            RoomCommands.SupplyRow.class,
+            field(1, NUMBER, RoomCommands.SupplyRow::endNumber),
+            field(2, INTEGER, RoomCommands.SupplyRow::piece),
+            field(3, FLAG, RoomCommands.SupplyRow::last),
+            field(4, BYTES, RoomCommands.SupplyRow::content));
+
     public static final OneOf<Command> ALL = new OneOf<>(List.<Choice<? extends Command>>of(
             new Choice<>(1, 0, ADD),
             new Choice<>(2, 0, SUBMIT),
@@ -199,7 +206,8 @@ public final class CommandSchemas {
             new Choice<>(14, ARCHIVE, FORGET),
             new Choice<>(15, ARCHIVE, WITHHOLD),
             new Choice<>(16, ARCHIVE, RESTORE_FINISHED),
-            new Choice<>(17, ARCHIVE, Schema.of(RoomCommands.CountWaiting.class))));
+            new Choice<>(17, ARCHIVE, Schema.of(RoomCommands.CountWaiting.class)),
+            new Choice<>(18, ARCHIVE, SUPPLY_ROW)));
 
     private CommandSchemas() {}
 }

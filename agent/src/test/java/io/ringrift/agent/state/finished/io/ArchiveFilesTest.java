@@ -10,12 +10,16 @@ import io.ringrift.agent.state.Replica;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.backup.Backup;
 import io.ringrift.agent.state.backup.StateHeap;
+import io.ringrift.agent.state.finished.FinishedDamage;
+import io.ringrift.agent.state.finished.FinishedItem;
+import io.ringrift.agent.state.finished.SuppliedRows;
 import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands;
-import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.SlowSteps;
+import io.ringrift.agent.state.model.SweepCommands;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -77,6 +81,10 @@ class ArchiveFilesTest {
         return state;
     }
 
+    private FinishedDamage check(ReplicatedState state) {
+        return new FileChecker(files, () -> state.work().archived().index().all()).checkNow();
+    }
+
     private List<Path> paths() throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.sorted().toList();
@@ -134,49 +142,144 @@ class ArchiveFilesTest {
         Path file = paths().getFirst();
         byte[] sound = Files.readAllBytes(file);
         int refused = 0;
-        java.util.logging.Logger quiet = java.util.logging.Logger.getLogger(OpenFiles.class.getName());
-        quiet.setLevel(java.util.logging.Level.OFF);
-
         for (int at = 0; at < sound.length; at++) {
             byte[] damaged = sound.clone();
             damaged[at] ^= 1;
             Files.write(file, damaged);
+            ReplicatedState state = restart();
+            boolean isFound = !check(state).isNone();
             try {
-                assertThat(Replica.snapshot(restart())).isEqualTo(whole);
+                assertThat(Replica.snapshot(state)).isEqualTo(whole);
+                assertThat(isFound).isFalse();
             } catch (UnreadableRowException reported) {
                 assertThat(reported).hasMessageContaining(file.toString());
-                assertThat(files.isDamaged()).isTrue();
+                assertThat(isFound).isTrue();
                 refused++;
             }
         }
 
-        quiet.setLevel(null);
         assertThat(refused).isGreaterThan(2_100);
     }
 
     @Test
-    void aMissingFileIsFoundAtTheStart() throws IOException {
+    void aMissingFileIsDamageUntilItIsPutBack() throws IOException {
         run("a", 0, 1, 10);
         snapshot();
-        Files.delete(paths().getFirst());
+        Path file = paths().getFirst();
+        byte[] content = Files.readAllBytes(file);
+        queue.replica.work("a0");
 
-        restart();
+        Files.delete(file);
+        assertThat(check(queue.replica.state).describe("n-1"))
+                .contains("n-1", file.getFileName() + " (it is missing)", "repair");
 
-        assertThat(files.isDamaged()).isTrue();
+        Files.write(file, content);
+        assertThat(check(queue.replica.state).isNone()).isTrue();
     }
 
     @Test
-    void onlyALoneVoterGoesOnAfterACommandThatNeedsADamagedRow() throws IOException {
-        run("a", 0, 1, 10);
+    void theDamageEndsWithItsItems() throws IOException {
+        run("a", 0, 2, 10);
         snapshot();
         Files.write(paths().getFirst(), new byte[100]);
-
-        assertThat(Replica.code(queue.ask(new Command.DeleteWork("a0")))).isEqualTo(Answer.Code.UNREADABLE);
         isOnlyCopy = false;
-        assertThatThrownBy(() -> queue.ask(new Command.DeleteWork("a0"))).isInstanceOf(UnreadableRowException.class);
 
-        queue.ask(new QueueCommands.Bulk(QueueCommands.Action.DELETE, List.of("a0"), Filter.of(""), Optional.empty()));
-        assertThat(queue.has("a0")).isFalse();
+        assertThat(((Answer.Work) queue.ask(new Command.DeleteWork("a0")))
+                        .item()
+                        .id())
+                .isEqualTo("a0");
+        assertThat(check(queue.replica.state).items())
+                .extracting(FinishedItem::id)
+                .containsExactly("a1");
+        queue.ask(new Command.DeleteWork("a1"));
+        assertThat(check(queue.replica.state).isNone()).isTrue();
+    }
+
+    @Test
+    void withoutASuppliedRowOnlyALoneVoterGoesOnAfterARetry() throws IOException {
+        queue.add("a0", "a");
+        queue.ask(new Command.CancelWork("a0"));
+        snapshot();
+        Files.delete(paths().getFirst());
+
+        assertThat(Replica.code(queue.ask(new Command.RetryWork("a0")))).isEqualTo(Answer.Code.UNREADABLE);
+        isOnlyCopy = false;
+        assertThatThrownBy(() -> queue.ask(new Command.RetryWork("a0"))).isInstanceOf(UnreadableRowException.class);
+    }
+
+    @Test
+    void allVotersRememberTheSameAnswerIfTheLeaderLacksTheRow() throws IOException {
+        ArchivingLeader sound = new ArchivingLeader(new Replica(), 0);
+        for (ArchivingLeader voter : List.of(queue, sound)) {
+            voter.sweep("s", "t", 1, 2);
+            voter.run("t", 2, 100);
+        }
+        snapshot();
+        Files.delete(paths().getFirst());
+
+        for (FinishedItem item : queue.replica.state.work().archived().index().all()) {
+            for (ArchivingLeader voter : List.of(queue, sound)) {
+                voter.replica.ask(SuppliedRows.lacking(item));
+                voter.replica.ask("delete " + item.id(), new Command.DeleteWork(item.id()));
+            }
+        }
+
+        assertThat(queue.replica.snapshot()).isEqualTo(sound.replica.snapshot());
+    }
+
+    @Test
+    void aRowThatIsLargerThanACommandIsSuppliedInPieces() throws IOException {
+        byte[] document = Replica.json("\"" + "x".repeat(1_000_000) + "\"");
+        queue.replica.add(new Command.NewWork(Optional.of("a0"), "a", document, 50, 1, 60_000));
+        queue.run("a", 1, 1_000_000);
+        WorkItem row = queue.replica.work("a0");
+        snapshot();
+        Files.delete(paths().getFirst());
+
+        assertThat(SuppliedRows.commands(row)).hasSize(2).allSatisfy(queue.replica::ask);
+
+        assertThat(queue.replica.work("a0")).usingRecursiveComparison().isEqualTo(row);
+    }
+
+    @Test
+    void aBackupLeavesOutWhatIsLostAndItsSweepCountsThatAsDeleted() throws IOException {
+        queue.sweep("s", "t", 1, 3);
+        queue.complete(queue.start("t", 1).getFirst(), 10);
+        snapshot();
+        Path first = paths().getFirst();
+        queue.run("t", 1, 10);
+        snapshot();
+        Files.delete(first);
+        check(queue.replica.state);
+
+        Replica restored = new Replica();
+        Replica.restoreCommands(Replica.backup(queue.replica.state)).forEach(restored::ask);
+
+        assertThat(restored.state.work().archived().index().all())
+                .extracting(FinishedItem::id)
+                .containsExactly("s-2", "s-3");
+        var progress = (SweepCommands.Progress) restored.ask(new SweepCommands.Get("s", QueueCommands.Scope.ALL));
+        assertThat(progress.sweep().gone().deleted()).isOne();
+    }
+
+    @Test
+    void receivedFilesThatAreDamagedOrMissingAreFilledFromTheFormerOnes(@TempDir Path former) throws IOException {
+        for (String type : List.of("a", "b", "c")) {
+            run(type, 0, 2, 150_000);
+            snapshot();
+        }
+        byte[] whole = queue.replica.snapshot();
+        for (Path file : paths()) {
+            Files.copy(file, former.resolve(file.getFileName()));
+        }
+        byte[] changed = Files.readAllBytes(paths().getLast());
+        changed[10_000] ^= 1;
+        Files.write(paths().getLast(), changed);
+        Files.delete(paths().getFirst());
+
+        FormerFiles.fillGaps(former, restart().work().archived().stored());
+
+        assertThat(Replica.snapshot(restart())).isEqualTo(whole);
     }
 
     @Test
