@@ -100,6 +100,11 @@ final class HistoryCluster implements AutoCloseable {
         };
     }
 
+    /** The first voter keeps the other version if there is one. */
+    boolean isOfThisVersion() {
+        return version.apply(agents.getFirst()).equals(AgentProcess.jar());
+    }
+
     List<AgentProcess> agents() {
         return agents;
     }

@@ -14,6 +14,7 @@ final class Nemesis {
     private static final long MILLI = 1_000_000;
     private static final int FAULTS_PER_ROLLOUT = 20;
     private static final int FAULTS_PER_STALE_LEADER = 8;
+    private static final int FAULTS_PER_DAMAGE = 12;
 
     // These are counts of the first cases of fault(int).
     private static final int WITHOUT_PARTITIONS = 7;
@@ -50,6 +51,8 @@ final class Nemesis {
                 rollBackAndOut();
             } else if (step % FAULTS_PER_STALE_LEADER == 0) {
                 staleLeader.run();
+            } else if (step % FAULTS_PER_DAMAGE == 1 && cluster.stage() > 2 && cluster.isWhole()) {
+                damageFiles();
             } else {
                 fault();
             }
@@ -289,6 +292,30 @@ final class Nemesis {
         cluster.wipe(victim);
         cluster.restartAny(victim);
         sleep(1_000, 4_000);
+    }
+
+    /** Agents of the last release delete their state for this, so a mixed cluster is spared. */
+    private void damageFiles() {
+        if (!cluster.isOfThisVersion()) {
+            fault();
+            return;
+        }
+        List<AgentProcess> voters = cluster.voters();
+        boolean hitsAll = random.nextBoolean();
+        DamagedFiles damage = new DamagedFiles(random.split());
+        for (AgentProcess victim : hitsAll ? voters : List.of(voters.get(random.nextInt(voters.size())))) {
+            if (damage.inflict(victim)) {
+                counts.fault("damaged file of results" + (hitsAll ? " at each voter" : ""));
+            }
+        }
+        if (random.nextBoolean()) {
+            killAll();
+        }
+        sleep(1_000, 4_000);
+        if (hitsAll) {
+            damage.putBack(voters.getFirst());
+        }
+        voters.forEach(damage::repair);
     }
 
     /** One stage up or down; without Raft there is nothing to look at, so not for long. */

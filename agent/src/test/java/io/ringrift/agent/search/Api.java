@@ -48,7 +48,7 @@ final class Api {
         return call(node, "POST", path, body.encode());
     }
 
-    private Answer call(int node, String method, String path, String body) {
+    Answer call(int node, String method, String path, String body) {
         Optional<Run> run = cluster.latestRun(node).filter(Run::isAlive);
         if (run.isEmpty()) {
             return Answer.UNKNOWN;

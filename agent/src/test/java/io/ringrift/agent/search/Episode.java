@@ -93,6 +93,14 @@ final class Episode {
             case "up" -> start(whoOrAll(step, 1));
             case "slow" -> who(step.word(1)).forEach(node -> cluster.setSyncMillis(node, step.number(2)));
 
+            case "damage" -> {
+                for (int node : who(step.word(1))) {
+                    workload.damage()
+                            .inflict(
+                                    node,
+                                    step.constants(2, ResultDamage.Kind.class).getFirst());
+                }
+            }
             case "layers" -> chooseLayers(step.constants(1, Link.Layer.class));
             case "cut" -> network.cut(who(step.word(1)), who(step.word(2)));
             case "delay" -> network.delay(who(step.word(1)), who(step.word(2)), step.number(3));

@@ -23,6 +23,10 @@ final class Generator {
             + " sync handover handover handover handover voters voters rollback";
 
     private final SplittableRandom random;
+    /** Damage has numbers of its own, so that it changes no other step of a seed. */
+    private final SplittableRandom forDamage;
+
+    private boolean hasResults;
     private final List<String> steps = new ArrayList<>();
     private final String members;
     private String voters = "012";
@@ -36,6 +40,7 @@ final class Generator {
 
     private Generator(long seed) {
         random = new SplittableRandom(seed);
+        forDamage = new SplittableRandom(~seed);
         members = pick("012 012 01234");
         add("seed " + seed, "tolerate missed_trap,recovery");
     }
@@ -47,6 +52,7 @@ final class Generator {
     private String generate() {
         add("members " + members.length());
         add("clients " + pick("none none lead keys keys keys,results keys,results keys,locks keys,locks,lead,results"));
+        hasResults = steps.getLast().endsWith("results");
         add("pause " + pick("60 200 200 500"), "snapshots " + pick("6 12 12 1000 1000"));
         // Long timeouts are cheap, and a busy machine disturbs them least.
         add("profile " + pick("default default default steady patient throttled throttled throttled"));
@@ -82,6 +88,7 @@ final class Generator {
     private void round() {
         boolean releases = holdsLateMessage;
         conditions();
+        damageResults();
         operation = "none";
         if (chance(12)) {
             loseMajority();
@@ -103,6 +110,13 @@ final class Generator {
         }
         if (releases) {
             releaseLateMessages();
+        }
+    }
+
+    private void damageResults() {
+        if (hasResults && forDamage.nextBoolean()) {
+            String who = List.of("leader", "follower", "all").get(forDamage.nextInt(3));
+            add("damage " + who + (forDamage.nextBoolean() ? " missing" : " changed"));
         }
     }
 
@@ -282,6 +296,7 @@ final class Generator {
             if (chance(70)) {
                 add("sleep " + random.nextInt(1_300));
             }
+            damageResults();
             // A node that cannot be reached often turns out to be gone.
             fault(chance(50) ? victim : pick("from from to to third"));
             // The longest pause outlasts Bully's lease and the delay of a fallback.

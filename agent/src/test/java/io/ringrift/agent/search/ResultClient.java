@@ -15,6 +15,7 @@ final class ResultClient {
 
     private final Cluster cluster;
     private final Api api;
+    private final ResultDamage damage;
     private final Coverage coverage;
 
     /** The held results that were accepted, and that nobody has tried to collect. */
@@ -22,7 +23,8 @@ final class ResultClient {
 
     private int count;
 
-    ResultClient(Cluster cluster, Api api) {
+    ResultClient(Cluster cluster, Api api, ResultDamage damage) {
+        this.damage = damage;
         this.cluster = cluster;
         this.api = api;
         this.coverage = cluster.journal().coverage();
@@ -39,6 +41,23 @@ final class ResultClient {
             uncollected.keySet().stream().findAny().ifPresent(this::collect);
         }
         read(id(ThreadLocalRandom.current().nextInt(count) + 1));
+        if (count % 4 == 0) {
+            changeFinishedItem(count / 4);
+        }
+    }
+
+    /** Sends the commands that read a row. Their item was cancelled two rounds ago, so it is often in a file. */
+    private void changeFinishedItem(int round) {
+        api.post(
+                api.anyNode(), "/work", JsonObject.of("work_id", "c" + round, "work_type", "idle", "hold_seconds", 60));
+        api.call(api.anyNode(), "POST", "/work/c" + round + "/cancel", "");
+        String earlier = "/work/c" + (round - 2);
+        if (round % 3 > 0
+                && api.call(api.anyNode(), "POST", earlier + (round % 3 == 1 ? "/retry" : "/cancel"), "")
+                        .isOk()) {
+            coverage.count("finished items changed");
+        }
+        api.call(api.anyNode(), "DELETE", earlier, "");
     }
 
     private static String id(int number) {
@@ -107,7 +126,10 @@ final class ResultClient {
         if (!answer.isOk() && answer.status() != 404) {
             return false;
         }
-        if (era.isPresent() && era.equals(cluster.budget().era()) && uncollected.containsKey(id)) {
+        if (era.isPresent()
+                && era.equals(cluster.budget().era())
+                && uncollected.containsKey(id)
+                && !damage.hasHit(id)) {
             cluster.journal().fail(Violation.LOST, "the held result of " + id + " is gone: " + answer.body());
         } else if (answer.body().contains("forgotten")) {
             coverage.count("results forgotten early");

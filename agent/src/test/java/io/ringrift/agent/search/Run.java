@@ -7,10 +7,16 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.ratis.LocalLog;
 import io.ringrift.agent.ratis.PeerHooks;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.finished.FinishedItem;
+import io.ringrift.agent.state.finished.FinishedRows;
+import io.ringrift.agent.state.finished.UnreadableRowException;
 import io.ringrift.agent.state.finished.Usage;
+import io.ringrift.agent.state.model.tagged.RowSchemas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -85,6 +91,10 @@ final class Run implements PeerHooks {
         return node;
     }
 
+    Path directory() {
+        return directory;
+    }
+
     boolean isStopping() {
         return stopping;
     }
@@ -125,6 +135,9 @@ final class Run implements PeerHooks {
     }
 
     void log(String line) {
+        if (line.contains("lacks the row of a finished item")) {
+            crashed(line);
+        }
         cluster.journal().note(Cluster.name(node) + " " + line);
     }
 
@@ -178,7 +191,7 @@ final class Run implements PeerHooks {
         Adler32 checksum = new Adler32();
         if (entry.getIndex() % ENTRIES_PER_COMPARISON == 0) {
             try {
-                state.snapshot().writeTo(checksum::update);
+                state.snapshot((out, item) -> compare(out, item, group.get())).writeTo(checksum::update);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }
@@ -187,6 +200,22 @@ final class Run implements PeerHooks {
                 .agree(
                         "term/state at index " + entry.getIndex() + " of " + group.get(),
                         entry.getTerm() + "/" + checksum.getValue());
+    }
+
+    /** The state is compared by its index, because a voter may lack rows. Those that it has are compared one by one. */
+    private void compare(Encoder out, FinishedItem item, String group) throws IOException {
+        RowSchemas.ITEM
+                .codec()
+                .write(
+                        out.number(item.size()).number(item.configChecksum()).number(item.holdMillis()),
+                        item.withoutRow());
+        try {
+            byte[] row = Encoder.bytes(whole -> FinishedRows.writeWhole(whole, item));
+            String version = item.endNumber() + "/" + item.size() + "/" + item.holdMillis() + "/" + item.sweep();
+            cluster.journal().agree("row of " + item.id() + " " + version + " of " + group, Arrays.hashCode(row));
+        } catch (UnreadableRowException damaged) {
+            cluster.journal().coverage().count("rows that a voter lacked");
+        }
     }
 
     String describe() {

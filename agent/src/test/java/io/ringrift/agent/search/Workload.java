@@ -21,6 +21,7 @@ final class Workload {
     private final Cluster cluster;
     private final KeyClient keys;
     private final ItemClient items;
+    private final ResultDamage damage;
     private final ResultClient results;
     private final LockClient locks;
     private final LeadClient lead;
@@ -37,7 +38,8 @@ final class Workload {
         this.cluster = cluster;
         keys = new KeyClient(cluster, api);
         items = new ItemClient(cluster, api);
-        results = new ResultClient(cluster, api);
+        damage = new ResultDamage(cluster, api);
+        results = new ResultClient(cluster, api, damage);
         locks = new LockClient(cluster, api);
         leaders = new LeaderCheck(cluster);
         lead = new LeadClient(cluster.journal(), api, leaders);
@@ -121,8 +123,13 @@ final class Workload {
 
     /** Reads back all that must be there. */
     void audit() {
+        damage.repair();
         items.audit();
         results.audit();
+    }
+
+    ResultDamage damage() {
+        return damage;
     }
 
     ItemClient items() {
