@@ -101,10 +101,13 @@ class GapFinder:
 
 def _never_submitted(record: SweepRecord) -> str:
     after = "" if record.highest_number is None else f" after number {record.highest_number}"
-    what = f"may lack items{after}: its source was not read to the end"
-    if record.size is not None:
-        what = f"lacks {record.size - record.submitted:,} of {_items(record.size)}, never submitted{after}"
-    return f"{what}. To add them, repeat the submission with the same name."
+    way_out = "To add them, repeat the submission with the same name."
+    if record.size is None:
+        return (
+            f"may lack items{after}: its source was not read to the end, or its size was not sent. {way_out} "
+            f'If it was submitted over HTTP and is whole, repeat its last request with "size": {record.submitted}.'
+        )
+    return f"lacks {record.size - record.submitted:,} of {_items(record.size)}, never submitted{after}. {way_out}"
 
 
 def _lost_items(record: SweepRecord, count: int, known: Collection[int] | None) -> str:
