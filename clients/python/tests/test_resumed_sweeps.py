@@ -6,10 +6,12 @@ import hashlib
 import json
 from contextlib import redirect_stdout
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 import ringrift
+from ringrift.cli import main
 from ringrift.model import SweepRecord
 from ringrift.sweep.reuse import Digest
 
@@ -38,6 +40,62 @@ def test_the_command_compares_configs_by_value(command: Command, work_type: str,
 
     assert add(FIRST) == add(EQUAL)
     assert "config" in add({**EQUAL, "seed": 2}, status=1)
+
+
+def test_adding_a_sweep_fails_if_none_of_it_will_run(
+    client: ringrift.Client, command: Command, work_type: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    add = ("work", "add", work_type, "--id", work_type, "--array")
+    client.worker(work_type)(lambda work: 1)
+    ids = command(*add, "1-3")
+    client.work.cancel(f"{work_type}-3")
+    assert command(*add, "1-3") == ids, "two items have not ended"
+    with working(client):
+        command(*add, "1-2", "--wait")
+
+    with pytest.raises(SystemExit, match="1"):
+        main([*add, "1-3"])
+    refusal = capsys.readouterr().err
+    assert "--skip-existing" in refusal and f"ringrift work delete --sweep {work_type}" in refusal
+    command(*add, "2", "--json", status=1)
+    assert command(*add, "1-3", "--skip-existing") == ids
+    assert command(*add, "1-2", "--wait") == "2 completed\n"
+
+    client.work.delete(f"{work_type}-1")
+    assert command(*add, "1-3") == ids, "the deleted item runs again"
+    command(*add, "2-4")
+
+
+def test_a_sweep_that_ends_before_its_lost_answer_is_repeated_has_run(
+    client: ringrift.Client, command: Command, work_type: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    request = ringrift.AsyncClient.request
+
+    async def repeat_submission(self: ringrift.AsyncClient, method: str, path: str, **options: Any) -> Any:
+        if (method, path) == ("POST", f"/work-sweeps/{work_type}"):
+            await request(self, method, path, **options)
+            await self.work.cancel(f"{work_type}-1")
+        return await request(self, method, path, **options)
+
+    monkeypatch.setattr(ringrift.AsyncClient, "request", repeat_submission)
+
+    command("work", "add", work_type, "--id", work_type, "--array", "1")
+
+    assert client.work.sweep(work_type).is_over
+
+
+def test_a_sweep_without_a_size_says_how_to_complete_it(
+    client: ringrift.Client, command: Command, work_type: str
+) -> None:
+    path = f"/work-sweeps/{work_type}"
+    client.request("POST", path, body={"work_type": work_type, "items": [{"number": 1}, {"number": 2}]})
+    client.work.cancel_many(sweep=work_type)
+
+    with pytest.raises(ringrift.ResultsMissing, match='"size": 2'):
+        list(client.work.results(sweep=work_type))
+
+    client.request("POST", path, body={"work_type": work_type, "size": 2})
+    assert len(command("work", "results", "--sweep", work_type).splitlines()) == 2
 
 
 def test_forgotten_configs_are_compared_by_value_or_as_an_older_client_wrote_them() -> None:

@@ -15,7 +15,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ..aio import AsyncClient
-from ..errors import RingRiftError
+from ..errors import AlreadyExists, RingRiftError
 from ..model import WorkItem, read
 from ..names import unknown_type
 from ..sweep.feed import read_each
@@ -59,7 +59,11 @@ def add_to(actions: Any) -> None:
         metavar="0-999",
         help='an item for each number, with it as "index" in its config; also 1,5,10-50:10',
     )
-    add.add_argument("--skip-existing", action="store_true", help="succeed if a single item with this --id exists")
+    add.add_argument(
+        "--skip-existing",
+        action="store_true",
+        help="succeed also if a single item with this --id exists, or if all items of the sweep have ended before",
+    )
     add.add_argument(
         "--wait", action="store_true", help="also wait as `work wait` does; no result is forgotten meanwhile"
     )
@@ -275,6 +279,14 @@ async def _add_many(client: AsyncClient, parsed: Arguments, name: str, items: _S
             again = "Repeat the command" + ("" if parsed.id else f" with --id {shlex.quote(name)}")
             log.warning("Only the first %d of %d items were added. %s to add the rest.", progress.done, count, again)
     submitter.announce()
+    if submitter.runs_nothing and not parsed.skip_existing:
+        raise AlreadyExists(
+            f"Nothing was added and nothing will run, because these items of the sweep {name!r} have all ended before. "
+            "To run them again, use a new --id, such as one with the date, or first delete the sweep: "
+            f"ringrift work delete {submitter.selection.options}. If this is expected, add --skip-existing.",
+            status=409,
+            details={"sweep": name},
+        )
     if is_terminal(sys.stderr):
         log.warning("To follow them: ringrift work wait %s", submitter.selection.options)
         if not parsed.no_hold:

@@ -56,8 +56,12 @@ class Tally:
         return Tally(completed, record.kept - completed - unfinished, unfinished, again=record.submitted - record.kept)
 
     @property
+    def ended(self) -> int:
+        return self.completed + self.failed + self.skipped
+
+    @property
     def old(self) -> int:
-        return self.completed + self.failed + self.unfinished + self.skipped + self.again
+        return self.ended + self.unfinished + self.again
 
     def add(self, receipts: Iterable[Mapping[str, Any]]) -> None:
         for receipt in receipts:
