@@ -20,6 +20,7 @@ def read_configs(argument: str) -> list[dict[str, object]]:
 
 def test_the_command_answers_scripts(command: Command) -> None:
     assert "leader      n-0" in command("status")
+    assert json.loads(command("status", "--json"))["waiting_for_room"] == {}
     assert command("leader") == "n-0\n"
     assert command("--version").startswith("ringrift 0.")
     assert json.loads(command("members", "--json"))["members"][0]["node_id"] == "n-0"

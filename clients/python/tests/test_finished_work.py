@@ -257,6 +257,7 @@ class TestWithLittleRoom:
             waiting = await_full_room(client, work_type)
             assert counts(client, work_type).claimable == 0, "a pool must not grow for it"
             assert f"{waiting:,} of the type {work_type} wait for room" in command("status")
+            assert json.loads(command("status", "--json"))["waiting_for_room"] == {work_type: waiting}
             assert "needs a collector" in command("work", "sweeps", "--sweep", work_type)
             until("the gauge", lambda: metric(agent, "ringrift_work_waiting_for_room", work_type) == waiting)
             assert "waiting for a collector" in command("work", "wait", "--sweep", work_type, status=1)

@@ -48,24 +48,32 @@ def _node(node: dict[str, Any]) -> str:
 async def _status(client: AsyncClient, parsed: Arguments) -> int:
     status = await client.request("GET", "/status", timeout=parsed.timeout)
     has_queue = status["swim_raft"]["consensus_mode"] != "bully"
-    waiting = await _waiting_for_room(client) if has_queue and not parsed.json else None
-    print_answer(status, parsed, lambda it: _status_fields(it, waiting))
+    waiting = await _waiting_for_room(client) if has_queue else {}
+    print_answer({**status, "waiting_for_room": waiting}, parsed, _status_fields)
     return 0
 
 
-async def _waiting_for_room(client: AsyncClient) -> str | None:
-    """The status is needed most in an outage, so this takes old counts and gives up soon."""
+async def _waiting_for_room(client: AsyncClient) -> dict[str, int] | None:
+    """The counts by type, or None if the queue cannot be read.
+
+    The status is needed most in an outage, so this takes old counts and gives up soon.
+    """
     query = {"by": "type", "consistency": "stale"}
     try:
         types = (await client.request("GET", "/work/stats", query=query, timeout=_QUEUE_SECONDS))["types"]
     except RingRiftError:
+        return None
+    return {name: count for name in sorted(types) if (count := read(WorkType, types[name]).waiting_for_room)}
+
+
+def _waiting(counts: dict[str, int] | None) -> str | None:
+    if counts is None:
         return "unknown, because the queue cannot be read"
-    counts = [(read(WorkType, types[name]).waiting_for_room, name) for name in sorted(types)]
-    listed = ", ".join(f"{count:,} of the type {name}" for count, name in counts if count)
+    listed = ", ".join(f"{count:,} of the type {name}" for name, count in counts.items())
     return f"{listed} wait for room. To see why: ringrift work list --status pending" if listed else None
 
 
-def _status_fields(status: dict[str, Any], waiting: str | None) -> str:
+def _status_fields(status: dict[str, Any]) -> str:
     modes = status["swim_raft"]
     raft = modes["raft"]
     alive = 1 + sum(peer["state"] == "ALIVE" for peer in status["peers"])
@@ -86,7 +94,7 @@ def _status_fields(status: dict[str, Any], waiting: str | None) -> str:
             "fallback": ", ".join(name for name, of in status["fallback"].items() if of["active"]) or "none",
             "finished": finished
             and f"{finished['items']:,} work items, {size(finished['bytes'])} of {size(finished['limit_bytes'])}",
-            "waiting": waiting,
+            "waiting": _waiting(status["waiting_for_room"]),
         }
     )
 
