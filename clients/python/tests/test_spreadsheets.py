@@ -120,6 +120,7 @@ def test_a_number_keeps_its_digits_and_a_difference_is_named_once(
     assert read_csv(sheet, "", as_text=["a"])[1]["a"] == cell
 
     [note] = caplog.messages
+    assert "If these are numbers, nothing needs to change. If they are versions or codes, use --text" in note
     assert f"{cell!r} in line 3" in note and f"as {printed}." in note and note.endswith("--text a")
 
 

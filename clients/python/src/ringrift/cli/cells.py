@@ -66,7 +66,7 @@ class CellReader:
             if (printed := _printed(numbers[line])) != self._ungrouped(text).replace(",", "."):
                 log.warning(
                     "The column %r is read as numbers, so a program may print %s in line %d as %s. "
-                    "To keep the column as text, use --text %s",
+                    "If these are numbers, nothing needs to change. If they are versions or codes, use --text %s",
                     name,
                     describe(text, 40),
                     line,
