@@ -15,7 +15,7 @@ import pytest
 
 import ringrift
 from ringrift.testing import run
-from ringrift.values import plain
+from ringrift.values import encode, plain
 from ringrift.worker.outcome import Outcome
 
 from .agents import until
@@ -118,6 +118,17 @@ def test_a_subprocess_that_got_the_workers_signal_is_not_the_jobs_error(status, 
     assert outcome.is_given_back(stopping=True) == is_given_back
 
 
+def test_the_largest_progress_is_that_of_the_agent(client: ringrift.Client, work_type: str) -> None:
+    largest = {"rate": 1e-07, "text": "é" * 2036}
+    assert len(encode(largest)) == 4096
+    client.worker(work_type)(lambda work: work.progress(largest))
+
+    with working(client):
+        ended = client.work.wait(client.work.submit(work_type, max_attempts=1), 60)
+
+    assert (ended.status, ended.progress) == ("completed", largest)
+
+
 def test_a_programs_progress_that_is_too_large_fails_its_attempt(client, programs, work_type):
     item = client.work.submit(work_type, max_attempts=1)
 
@@ -125,7 +136,7 @@ def test_a_programs_progress_that_is_too_large_fails_its_attempt(client, program
 
     ended = client.work.wait(item, 60)
     assert (ended.status, ended.progress) == ("failed", None)
-    assert "has 5002 bytes of JSON and may have 4000" in ended.error
+    assert "has 5002 bytes of JSON and may have 4096" in ended.error
 
 
 _JOB = """

@@ -134,7 +134,7 @@ def test_progress_is_kept_whole_or_refused() -> None:
     largest = "x" * (MAX_PROGRESS_BYTES - 2)
 
     assert as_progress(largest) == largest
-    with pytest.raises(ValueError, match="has 4001 bytes of JSON and may have 4000"):
+    with pytest.raises(ValueError, match="has 4097 bytes of JSON and may have 4096"):
         as_progress(largest + "x")
 
 

@@ -22,7 +22,7 @@ from collections.abc import Iterable, Mapping, Sequence, Set, ValuesView
 from contextlib import suppress
 from typing import Any
 
-MAX_PROGRESS_BYTES = 4_000
+MAX_PROGRESS_BYTES = 4_096
 # Agents refuse numbers of more than 64 characters, and documents that are nested more than 32 deep.
 MAX_NUMBER_LENGTH = 63
 _MAX_INTEGER = 10**MAX_NUMBER_LENGTH

@@ -80,7 +80,7 @@ class Work:
     def progress(self, value: Any) -> None:
         """Reports how far the work is. The value is converted like a result.
 
-        :raises ValueError: it cannot be converted, or has more than 4,000 bytes of JSON
+        :raises ValueError: it cannot be converted, or has more than 4,096 bytes of JSON
         :raises Interrupted: the attempt is over
         """
         if (over := self.over) is not None:
