@@ -185,6 +185,7 @@ def test_an_example_through_a_change_of_leader_a_reload_and_sigterm(
         second.terminate()
 
         assert leading(log) is None
+        assert re.search("(?m)^INFO:ringrift:.*completed", log.read_text())
         assert len(set(numbers)) == len(numbers)
         # The agent takes a few seconds to return an item that it granted during the stop.
         settled = {"completed", "pending"}
