@@ -20,7 +20,9 @@ final class TypedJson {
     private static final ObjectMapper MAPPER = Json.builder()
             // During a deploy, old pods read what new ones have written.
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            // Otherwise 2.5 would be 2.
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .addModule(new SimpleModule("ringrift-whole-numbers").setDeserializerModifier(new WholeNumbers()))
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             // Otherwise month 3 would be April.
             .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)

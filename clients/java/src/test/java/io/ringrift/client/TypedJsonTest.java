@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -80,6 +82,12 @@ class TypedJsonTest {
             Numbered numbered,
             Coded coded,
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) Month month) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Job.Print.class, name = "print"))
+    private interface Job {
+        record Print(int pages) implements Job {}
+    }
 
     static List<Object> values() {
         Plan plan = new Plan(3, Optional.of(Instant.ofEpochSecond(5, 7)), List.of(Duration.ofMillis(-1_100)));
@@ -210,6 +218,18 @@ class TypedJsonTest {
             java.util.OptionalInt   | 2.5
             java.util.UUID          | ''
             int[]                   | [null]
+            int[]                   | [1.0, 2.5]
+            int[]                   | [1e10]
+            int                     | 3.0000000000000000001
+            int                     | 1e-999999999
+            int                     | 2147483648.0
+            int                     | [1.0]
+            long                    | 1e19
+            java.math.BigInteger    | 1e999999999
+            byte                    | 200.0
+            byte[]                  | [200.0]
+            short                   | 4e4
+            boolean                 | 1.0
             char                    | 65
             byte                    | 200
             short                   | 40000
@@ -237,6 +257,37 @@ class TypedJsonTest {
         assertThat(item("'config': 'true'").configAs(boolean.class)).isTrue();
         assertThat(item("'config': 7").configAs(double.class)).isEqualTo(7);
         assertThat(item("'config': 0.0").configAs(float.class)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            int                     | 3.0                | 3
+            int                     | 1e6                | 1000000
+            int                     | -0.0               | 0
+            java.lang.Integer       | -2.50e1            | -25
+            byte                    | -128.0             | -128
+            java.lang.Short         | 3.0                | 3
+            long                    | 9007199254740993.0 | 9007199254740993
+            java.math.BigInteger    | 1e20               | 100000000000000000000
+            java.util.OptionalInt   | 3.0                | 3
+            java.time.Year          | 2026.0             | '2026'
+            int[][]                 | [[1, 2.0], []]     | [[1,2],[]]
+            java.lang.Long[]        | [1e3, null]        | [1000,null]
+            java.lang.Object        | 3.0                | 3.0
+            java.lang.String        | 3.0                | '3.0'
+            """)
+    void aWholeNumberIsAnIntegerHoweverItIsWritten(Class<?> type, String config, String read) throws IOException {
+        assertThat(Json.tree(item("'config': " + config).configAs(type))).hasToString(read.replace('\'', '"'));
+    }
+
+    @Test
+    void onlyAWholeNumberFitsAnIntegerInAFieldThatJacksonBuffers() throws IOException {
+        assertThat(item("'config': {'pages': 3.0, '@type': 'print'}").configAs(Job.class))
+                .isEqualTo(new Job.Print(3));
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> item("'config': {'pages': 2.5, '@type': 'print'}").configAs(Job.class))
+                .withMessageContainingAll(".pages", "2.5");
     }
 
     @Test
