@@ -49,8 +49,8 @@ public final class Keys {
      * @param function gets the value, or nothing if there is no such key. It is called again if another write comes
      *     first, so it should only compute the new value
      * @throws ApiException {@code OUTCOME_UNKNOWN}: an outage hides whether the value was written; it was not written twice
-     * @throws IllegalArgumentException the value does not fit the class, or the function has changed a list whose
-     *     elements have fields that the class lacks; nothing was written
+     * @throws IllegalArgumentException the value does not fit the class, or a field that the class lacks would be
+     *     lost, as when the function changes its element of a list; nothing was written
      */
     public <T> T update(String key, Class<T> type, Function<Optional<T>, T> function) {
         for (int conflicts = 0; ; conflicts++) {

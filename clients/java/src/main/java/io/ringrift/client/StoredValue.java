@@ -1,12 +1,12 @@
 package io.ringrift.client;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
@@ -15,8 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * A key's value during an update. It keeps the parts that the application's class does not hold, because another
@@ -46,7 +45,7 @@ final class StoredValue<T> {
     /** @throws IllegalArgumentException a part that the class does not hold cannot be kept */
     JsonNode replacedBy(T next) {
         JsonNode wanted = Json.tree(next);
-        JsonNode merged = merge(found.value(), known, wanted, WITH_ALIASES.valueToTree(next), "");
+        JsonNode merged = merge(found.value(), known, wanted, WITH_ALIASES.valueToTree(next), Place.ROOT);
         if (!merged.equals(wanted) && !readBack(merged).equals(readBack(wanted))) {
             throw refusal("it has names that " + type.getSimpleName() + " reads, but writes in another form", "");
         }
@@ -54,11 +53,15 @@ final class StoredValue<T> {
     }
 
     private JsonNode readBack(JsonNode json) {
-        return Json.tree(new KeyValue(found.key(), json, found.version()).valueAs(type));
+        return Json.tree(read(json));
+    }
+
+    private T read(JsonNode json) {
+        return new KeyValue(found.key(), json, found.version()).valueAs(type);
     }
 
     /** @param after the same as {@code wanted}, but with aliases, as {@code before} has them */
-    private JsonNode merge(JsonNode stored, JsonNode before, JsonNode wanted, JsonNode after, String path) {
+    private JsonNode merge(JsonNode stored, JsonNode before, JsonNode wanted, JsonNode after, Place place) {
         if (stored.isObject() && before.isObject() && wanted.isObject()) {
             ObjectNode merged = Json.object();
             for (Map.Entry<String, JsonNode> field : wanted.properties()) {
@@ -70,7 +73,7 @@ final class StoredValue<T> {
                                 before.path(name),
                                 field.getValue(),
                                 after.path(name),
-                                path + "." + name));
+                                place.field(name)));
             }
             for (Map.Entry<String, JsonNode> field : stored.properties()) {
                 if (!before.has(field.getKey())) {
@@ -80,48 +83,56 @@ final class StoredValue<T> {
             return merged;
         }
         if (stored.isArray() && before.isArray() && wanted.isArray() && !wanted.isEmpty()) {
-            return mergeList(stored, before, wanted, after, path);
+            return mergeList(stored, before, wanted, after, place);
         }
         // Reading may round a fraction or a time, so an unchanged one stays as it is stored.
         return stored.isValueNode() && !stored.isNull() && before.equals(after) ? stored : wanted;
     }
 
-    /** Elements have no identity, so nothing tells where an unknown field belongs once they have changed. */
-    private JsonNode mergeList(JsonNode stored, JsonNode before, JsonNode wanted, JsonNode after, String path) {
-        Optional<String> unknown = unknownFields(stored, before, path).findFirst();
-        if (unknown.isEmpty()) {
-            return wanted;
-        }
-        if (!IntStream.range(0, before.size()).allMatch(i -> before.get(i).equals(after.get(i)))) {
+    private JsonNode mergeList(JsonNode stored, JsonNode before, JsonNode wanted, JsonNode after, Place place) {
+        try {
+            return new StoredList(stored, before, place.text(), elementReader(place)).replacedBy(wanted, after);
+        } catch (StoredList.FieldLost lost) {
             throw refusal(
-                    type.getSimpleName() + " lacks the field " + unknown.get() + ", and its list has changed",
-                    "add that field to the class, or ");
+                    type.getSimpleName() + " lacks the field " + lost.getMessage(),
+                    lost.wayOut() + "add that field to the class, or ");
         }
-        ArrayNode merged = stored.deepCopy();
-        Json.elements(wanted).skip(before.size()).forEach(merged::add);
-        return merged;
     }
 
-    private static Stream<String> unknownFields(JsonNode stored, JsonNode before, String path) {
-        if (stored.isArray() && before.isArray()) {
-            return IntStream.range(0, stored.size())
-                    .boxed()
-                    .flatMap(i -> unknownFields(stored.get(i), before.path(i), path + "[" + i + "]"));
+    /** Only the whole value has a class, so an element is read as the only one of its list. */
+    private Function<JsonNode, Optional<JsonNode>> elementReader(Place list) {
+        return element -> {
+            JsonNode whole = withOnly(element, found.value(), list.pointer());
+            try {
+                return Optional.of(
+                        WITH_ALIASES.valueToTree(read(whole)).at(list.pointer()).path(0));
+            } catch (IllegalArgumentException needsOtherElements) {
+                return Optional.empty();
+            }
+        };
+    }
+
+    private static JsonNode withOnly(JsonNode element, JsonNode value, JsonPointer list) {
+        if (list.matches()) {
+            return Json.object().arrayNode().add(element);
         }
-        if (!before.isObject()) {
-            return Stream.empty();
-        }
-        return stored.properties().stream().flatMap(field -> {
-            String place = path + "." + field.getKey();
-            return before.has(field.getKey())
-                    ? unknownFields(field.getValue(), before.get(field.getKey()), place)
-                    : Stream.of(place);
-        });
+        String name = list.getMatchingProperty();
+        ObjectNode copy = Json.object().setAll((ObjectNode) value);
+        return copy.set(name, withOnly(element, value.get(name), list.tail()));
     }
 
     private IllegalArgumentException refusal(String reason, String wayOut) {
         return new IllegalArgumentException("The key " + found.key() + " was not updated, because " + reason
                 + ". To lose nothing, " + wayOut + "update it as a JsonNode. To replace the value, use put.");
+    }
+
+    /** @param text the same as messages show it */
+    private record Place(JsonPointer pointer, String text) {
+        static final Place ROOT = new Place(JsonPointer.empty(), "");
+
+        Place field(String name) {
+            return new Place(pointer.appendProperty(name), text + "." + name);
+        }
     }
 
     /** Writes a field under its aliases too, so that those do not count as unknown. */

@@ -11,12 +11,17 @@ import io.ringrift.client.StubAgent.Asked;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KeysTest {
     private static final Answer SEVEN = Answer.ok("{\"key\": \"n\", \"value\": 7, \"version\": 3}");
@@ -29,6 +34,16 @@ class KeysTest {
     private record Shop(Stock main, Map<String, Stock> shelves, double rate) {}
 
     private record Deliveries(List<Stock> all) {}
+
+    private record Sorted(List<Stock> all) {
+        Sorted {
+            all = all.stream().sorted(Comparator.comparingLong(Stock::count)).toList();
+        }
+    }
+
+    private record Distinct(Set<Stock> all) {}
+
+    private record Arrival(Instant at) {}
 
     private record Visits(Map<Instant, Integer> at) {}
 
@@ -70,17 +85,75 @@ class KeysTest {
                 .isEqualTo("[{'count':2}]");
     }
 
-    @Test
-    void aListWithUnknownFieldsMayOnlyGrowOrBeEmptied() throws IOException {
-        String stored = "{'all': [{'count': 1, 'by': 'sea'}]}";
+    /** Each stored element is a count, with a letter if it has an unknown field. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1a 2b 3c | 1 2 3 4 | 1a 2b 3c 4
+            1a 2b 3c | 4 1 5 2 3 | 4 1a 5 2b 3c
+            1a 2b 3c | 1 3     | 1a 3c
+            1a 2b 3c | 3 1 2   | 3c 1a 2b
+            1a 2b 3c | 3 1     | 3c 1a
+            1a 2b 3c | ''      | ''
+            1a 2 3c  | 1 4 3   | 1a 4 3c
+            1a 1b 2c | 2 1 1   | 2c 1a 1b
+            1a 1b 2c | 2       | 2c
+            1a 1a 2c | 1 2     | 1a 2c
+            1a 2b    | 2 2 1   | 2b 2 1a
+            """)
+    void equalElementsKeepTheirUnknownFields(String stored, String wanted, String merged) throws IOException {
+        assertThat(written(deliveries(stored), Deliveries.class, _ -> new Deliveries(stocks(wanted))))
+                .isEqualTo(deliveries(merged));
+    }
 
-        assertThat(written(stored, Deliveries.class, old -> new Deliveries(List.of(new Stock(1), new Stock(2)))))
-                .isEqualTo("{'all':[{'count':1,'by':'sea'},{'count':2}]}");
-        assertThat(written(stored, Deliveries.class, old -> new Deliveries(List.of())))
-                .isEqualTo("{'all':[]}");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1a       | 2     | .all[0].by | separate updates
+            1a 2b 3c | 1 4 3 | .all[1].by | separate updates
+            1a 2b    | 2 2   | .all[0].by | separate updates
+            2c 1a 1b | 2 1   | .all[1].by | equal elements
+            1 1b     | 1     | .all[1].by | equal elements
+            """)
+    void aListIsRefusedIfAFieldMayBeLost(String stored, String wanted, String field, String reason) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> written(stored, Deliveries.class, old -> new Deliveries(List.of(new Stock(2)))))
-                .withMessageContainingAll("key n", ".all[0].by", "Deliveries", "JsonNode");
+                .isThrownBy(() -> written(deliveries(stored), Deliveries.class, _ -> new Deliveries(stocks(wanted))))
+                .withMessageContainingAll("key n", field, reason, "Deliveries", "JsonNode");
+    }
+
+    @Test
+    void elementsKeepTheirFieldsIfTheClassHasAnotherOrder() throws IOException {
+        assertThat(written(
+                        deliveries("3c 1a 2b"),
+                        Sorted.class,
+                        old -> new Sorted(old.all().subList(1, 3))))
+                .isEqualTo(deliveries("2b 3c"));
+        assertThat(written(deliveries("3c 1a 2b"), Distinct.class, old -> {
+                    old.all().remove(new Stock(1));
+                    return old;
+                }))
+                .isIn(deliveries("2b 3c"), deliveries("3c 2b"));
+    }
+
+    @Test
+    void anElementIsMatchedAlthoughItsClassWritesItInAnotherForm() throws IOException {
+        String kept = "{'at':'2026-03-01T12:00:00+02:00','by':'air'}";
+
+        assertThat(written("[{'at': '2026-03-01T09:00:00Z'}, " + kept + "]", Arrival[].class, all ->
+                        new Arrival[] {all[1]}))
+                .isEqualTo("[" + kept + "]");
+    }
+
+    private static String deliveries(String elements) {
+        String list =
+                elements.replaceAll("(\\d)([a-z]?)", "{'count':$1,'by':'$2'}").replace(",'by':''", "");
+        return "{'all':[" + list.replace(' ', ',') + "]}";
+    }
+
+    private static List<Stock> stocks(String counts) {
+        return Pattern.compile("\\d")
+                .matcher(counts)
+                .results()
+                .map(count -> new Stock(Long.parseLong(count.group())))
+                .toList();
     }
 
     @Test
