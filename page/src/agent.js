@@ -1,74 +1,56 @@
-// The page of one agent: its view of its cluster, from GET /status and, as things happen, GET /events.
+// The page of one agent. Its view comes from one answer to GET /status; an event only makes it ask again.
 
-import { gatesOf, hasQueue, isFallback, livingLeader, NO_RAFT, serviceOf, votersOf } from "./agent-service.js";
-import { accusation, accusersOf, clauses, inOrder, ladderOf, stageOf, STATES, told } from "./model.js";
+import { EventList } from "./agent-events.js";
+import { gatesOf, hasQueue, serviceOf, viewOfAgent } from "./agent-service.js";
+import { ladderOf, LOADING, sentence } from "./model.js";
 import { ask, encoded, NO_ANSWER, repeat } from "./net.js";
-import { pointerReleased } from "./pointer.js";
+import { accusersOf, isName } from "./steps.js";
 import { explain, offNote, queueRuns } from "./work/refusals.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
-/** @typedef {import("./model.js").Happening} Happening */
-/** @typedef {import("./model.js").Leader} Leader */
-/** @typedef {import("./model.js").Member} Member */
-/**
- * @typedef {Member & {heard: number, told: string}} Known heard: when an event last spoke of it, on the clock of the page; told: the time of the
- *     event that the list of events has of it
- */
+/** @typedef {Pick<Cluster, "work" | "pieces" | "workNote">} Queue */
 
 const OFTEN_MS = 2_000;
+const AFTER_EVENT_MS = 200;
 
-/** A status names every member: with many of them it is asked for more rarely, and events tell what happens meanwhile. */
+/** A status names every member, so with many of them it is asked for more rarely. */
 const MS_A_MEMBER = 10;
+const MS_A_MEMBER_AFTER_EVENT = 1;
 
 /** So many of those that were accused before the page was opened are asked after at a time. */
 const MOST_ASKED_AFTER = 16;
 
 const MOST_PIECES = 10;
 
+/** @param {string} workNote @returns {Queue} */
+const unread = (workNote) => ({ work: null, pieces: [], workNote });
+
 /** Follows the agent that served the page. */
 export class AgentSource {
-  /** @type {Cluster} */
-  #cluster = {
-    name: "",
-    leader: { id: null, epoch: 0, source: null },
-    members: [],
-    named: true,
-    explains: true,
-    ladder: [],
-    progress: "",
-    gates: [],
-    asked: "",
-    work: null,
-    pieces: [],
-    workNote: "",
-    events: [],
-  };
-  /** @type {Map<string, Known>} */
-  #members = new Map();
-  /** @type {string[]} */
-  #order = [];
   /** @type {any} the latest one */
-  #status = null;
-  #self = "";
-  /** @type {Record<string, string>} by protocol */
-  #modes = {};
-  /** @type {Leader} the one that the agent names */
-  #leader = this.#cluster.leader;
-  /** @type {Leader | null} the one that the list of events ends with; a status may bring a change before its event does */
-  #toldLeader = null;
-  #leaderHeard = 0;
+  #status;
+  /** @type {Map<string, import("./agent-service.js").Background>} */
+  #backgrounds = new Map();
+  #list;
+  /** @type {(() => void)[]} events wait for a status that was asked for after them, so that their list is never ahead of the view */
+  #arrived = [];
+  #queue = unread(LOADING);
   /** @type {EventSource | null} */
   #stream = null;
-  #willPublish = false;
+  #willLook = false;
   #isAskingWork = false;
+  #lookNow;
   #changed;
   #heard;
 
   /**
+   * @param {any} status the agent's first answer
    * @param {(cluster: Cluster) => void} changed
    * @param {(trouble: string | null) => void} heard whether the agent answers; null: it does
    */
-  constructor(changed, heard) {
+  constructor(status, changed, heard) {
+    this.#status = status;
+    this.#list = new EventList(status);
     this.#changed = changed;
     this.#heard = heard;
     // An agent has few places for streams: who does not look needs none.
@@ -78,117 +60,80 @@ export class AgentSource {
         this.#stream = null;
       }
     });
-    repeat(() => this.#look());
+    this.#lookNow = repeat(() => this.#look());
   }
 
   async #look() {
-    const asked = performance.now();
+    const arrived = this.#arrived.length;
     try {
-      const status = await ask("status");
-      this.#takeStatus(status, asked);
+      this.#take(await ask("status"), arrived);
       this.#heard(null);
       this.#publish();
       void this.#askWork();
       await this.#askWhy();
+      this.#publish();
     } catch (problem) {
       this.#heard(String(/** @type {Error} */ (problem).message));
     }
-    this.#publish();
     this.#listen();
-    return Math.max(OFTEN_MS, this.#members.size * MS_A_MEMBER);
+    return Math.max(OFTEN_MS, this.#status.peers.length * MS_A_MEMBER);
+  }
+
+  #view() {
+    return viewOfAgent(this.#status, this.#backgrounds);
   }
 
   #publish() {
-    if (this.#status === null) {
-      return;
-    }
-    if (this.#order.length !== this.#members.size || !this.#order.every((id) => this.#members.has(id))) {
-      this.#order = [...this.#members.keys()].sort(inOrder);
-    }
-    this.#cluster.members = this.#order.flatMap((id) => this.#members.get(id) ?? []);
-    this.#cluster.ladder = ladderOf(this.#cluster.members);
-    this.#cluster.leader = livingLeader(this.#leader, this.#cluster.members);
-    this.#cluster.gates = gatesOf(this.#status, this.#cluster);
-    Object.assign(this.#cluster, serviceOf(this.#status, this.#cluster));
-    this.#changed(this.#cluster);
-  }
-
-  /** A stream begins with every member: one picture of all of them, not one of each. */
-  #publishSoon() {
-    if (!this.#willPublish) {
-      this.#willPublish = true;
-      requestAnimationFrame(async () => {
-        await pointerReleased();
-        this.#willPublish = false;
-        this.#publish();
-      });
-    }
-  }
-
-  /** What an event said since the question was asked is newer than the answer. @param {any} status @param {number} asked */
-  #takeStatus(status, asked) {
-    this.#status = status;
-    this.#self = status.node_id;
-    this.#modes = { membership: status.swim_raft.membership_mode, consensus: status.swim_raft.consensus_mode };
-    this.#cluster.name = status.cluster;
-    this.#cluster.asked = `as seen by ${this.#self}; the operator checks every agent`;
-    if (this.#leaderHeard < asked) {
-      this.#leader = status.leader;
-    }
-    this.#toldLeader ??= status.leader;
-    const own = { node_id: this.#self, state: "ALIVE", membership_mode: this.#modes.membership, consensus_mode: this.#modes.consensus };
-    const there = new Set();
-    const voters = votersOf(status);
-    for (const peer of [own, ...status.peers]) {
-      there.add(peer.node_id);
-      const known = this.#members.get(peer.node_id);
-      const isNewer = known !== undefined && known.heard >= asked;
-      const same = known !== undefined && (isNewer || known.state === peer.state);
-      this.#members.set(peer.node_id, {
-        id: peer.node_id,
-        state: isNewer ? known.state : peer.state,
-        since: same ? known.since : "",
-        stage: stageOf(peer.membership_mode, peer.consensus_mode),
-        accusers: same ? known.accusers : [],
-        cause: same ? known.cause : "",
-        voter: voters.includes(peer.node_id),
-        heard: known?.heard ?? 0,
-        told: known?.told ?? "",
-      });
-    }
-    this.#members.forEach((member, id) => {
-      if (!there.has(id) && member.heard < asked) {
-        this.#members.delete(id);
-      }
+    const status = this.#status;
+    const view = this.#view();
+    const obstacle = obstacleOf(view);
+    const queue = obstacle ? unread(obstacle) : this.#queue;
+    this.#changed({
+      ...view,
+      ...serviceOf(status, view, queue.work !== null),
+      ...queue,
+      name: status.cluster,
+      named: true,
+      explains: true,
+      ladder: ladderOf(view),
+      progress: "",
+      gates: gatesOf(status, view),
+      asked: `as seen by ${status.node_id}; the operator checks every agent`,
+      events: this.#list.events,
     });
-    this.#tellReturns();
   }
 
-  /** No event tells of a member that returned while the stream was closed. */
-  #tellReturns() {
-    const latest = new Map(this.#cluster.events.toReversed().map((event) => [event.member, event]));
-    for (const { id, state } of this.#members.values()) {
-      const last = latest.get(id);
-      if (last && last.mark !== state && (state === "ALIVE" || state === "LEFT")) {
-        // The browser's clock may be behind the agent's.
-        this.#tell(new Date(Math.max(Date.now(), Date.parse(last.at))).toISOString(), state, `${id} ${STATES[state]}`, id);
-      }
+  /** @param {any} status @param {number} arrived how many events had arrived when it was asked for */
+  #take(status, arrived) {
+    if (status.incarnation !== this.#status.incarnation) {
+      this.#backgrounds.clear();
     }
+    if (hasQueue(status) !== hasQueue(this.#status)) {
+      this.#queue = unread(LOADING);
+    }
+    this.#status = status;
+    this.#arrived.splice(0, arrived).forEach((take) => take());
+    this.#list.catchUp(status.peers);
+    const states = new Map(this.#view().members.map(({ id, state }) => [id, state]));
+    this.#backgrounds = new Map([...this.#backgrounds].filter(([id, { state }]) => states.get(id) === state));
+  }
+
+  /** @param {string[]} accusers */
+  #named(accusers) {
+    return accusers.filter((by) => isName(by, (id) => id === this.#status.node_id || this.#status.peers.some((/** @type {any} */ peer) => peer.node_id === id)));
   }
 
   /** Events name the accusers when a state changes; who confirms a suspicion later, and who was accused before, is told on request. */
   async #askWhy() {
-    const accused = [...this.#members.values()].filter(
-      (member) => member.state === "SUSPECTED" || (member.state === "FAILED" && !member.cause),
-    );
+    const self = this.#status.node_id;
+    const accused = this.#view().members.filter(({ state, cause }) => state === "SUSPECTED" || (state === "FAILED" && !cause));
     await Promise.all(
-      accused.slice(0, MOST_ASKED_AFTER).map(async ({ id }) => {
+      accused.slice(0, MOST_ASKED_AFTER).map(async ({ id, state }) => {
         // One that has gone meanwhile is told of by the next look.
         const why = await ask(`members/${encoded(id)}/why`).catch(() => null);
-        const now = this.#members.get(id);
-        if (now && now.state === why?.state) {
-          const accusers = why.source === "http" ? [this.#self] : accusersOf(why.steps);
-          this.#members.set(id, { ...now, since: why.since ?? "", accusers, cause: causeOf(why, this.#self) });
+        if (why?.state === state) {
+          const accusers = why.source === "http" ? [self] : this.#named(accusersOf(why.steps));
+          this.#backgrounds.set(id, { state, since: why.since ?? "", accusers, cause: causeOf(why.source, accusers) });
         }
       }),
     );
@@ -198,39 +143,34 @@ export class AgentSource {
   async #askWork() {
     if (!this.#isAskingWork) {
       this.#isAskingWork = true;
-      await this.#readWork();
+      const queue = await this.#readWork();
       this.#isAskingWork = false;
+      this.#queue = queue ?? this.#queue;
       this.#publish();
     }
   }
 
+  /** @returns {Promise<Queue | null>} null if the agent does not answer */
   async #readWork() {
-    const { available, message = NO_RAFT } = this.#status.swim_raft.raft;
-    if (!hasQueue(this.#status) || !available) {
-      this.#cluster.workNote = hasQueue(this.#status) ? message : await offNote();
-      this.#cluster.work = null;
-      return;
+    if (!hasQueue(this.#status)) {
+      return unread(await offNote());
+    }
+    if (obstacleOf(this.#view())) {
+      return unread(LOADING);
     }
     queueRuns();
     try {
-      const [counts, running, claimed] = await Promise.all([
+      const [work, running, claimed] = await Promise.all([
         ask("work/stats?consistency=stale"),
         ask(`work?consistency=stale&status=running&limit=${MOST_PIECES}`),
         ask(`work?consistency=stale&status=claimed&limit=${MOST_PIECES}`),
       ]);
-      this.#cluster.work = counts;
-      this.#cluster.workNote = "";
-      this.#cluster.pieces = [...running.items, ...claimed.items].slice(0, MOST_PIECES).map((item) => ({
-        id: item.work_id,
-        type: item.work_type,
-        status: item.status,
-        node: item.claimed_by,
-      }));
+      const pieces = [...running.items, ...claimed.items]
+        .slice(0, MOST_PIECES)
+        .map((item) => ({ id: item.work_id, type: item.work_type, status: item.status, node: item.claimed_by }));
+      return { work, pieces, workNote: "" };
     } catch (problem) {
-      if (/** @type {Error} */ (problem).message !== NO_ANSWER) {
-        this.#cluster.workNote = await explain(/** @type {Error} */ (problem));
-        this.#cluster.work = null;
-      }
+      return /** @type {Error} */ (problem).message === NO_ANSWER ? null : unread(await explain(/** @type {Error} */ (problem)));
     }
   }
 
@@ -241,75 +181,48 @@ export class AgentSource {
     }
     this.#stream = new EventSource("events");
     this.#on("member", (event) => this.#takeMember(event));
-    this.#on("leader", (event) => this.#takeLeader(event));
-    this.#on("fallback", ({ at, protocol, active, reason }) => {
-      if (active && isFallback(protocol, this.#modes[protocol])) {
-        this.#tell(at, "NOTE", `${protocol} falls back: ${reason}`);
-      }
-    });
-    this.#on("config", ({ at, generation, refused }) => {
-      const words = refused
-        ? `configuration ${refused.generation ?? ""} was refused: ${clauses(refused.problems)}`
-        : `configuration ${generation ?? ""} was applied`;
-      this.#tell(at, "NOTE", words);
-    });
+    this.#on("leader", (event) => this.#list.leader(event));
+    this.#on("fallback", (event) => this.#list.fallback(event, this.#status));
+    this.#on("config", (event) => this.#list.config(event));
   }
 
   /** @param {string} name @param {(event: any) => void} take */
   #on(name, take) {
-    this.#stream?.addEventListener(name, (event) => {
-      take(JSON.parse(event.data));
-      this.#publishSoon();
+    this.#stream?.addEventListener(name, ({ data }) => {
+      this.#arrived.push(() => take(JSON.parse(data)));
+      this.#lookSoon();
     });
   }
 
-  /** @param {{node_id: string, state: Member["state"], previous: string | null, accusers: string[], at: string}} event */
+  /** Events come in bursts, and one status answers them all. */
+  #lookSoon() {
+    if (!this.#willLook) {
+      this.#willLook = true;
+      const look = () => {
+        this.#willLook = false;
+        this.#lookNow();
+      };
+      setTimeout(look, Math.max(AFTER_EVENT_MS, this.#status.peers.length * MS_A_MEMBER_AFTER_EVENT));
+    }
+  }
+
+  /** @param {{node_id: string, state: import("./model.js").State, previous: string | null, accusers: string[], at: string}} event */
   #takeMember({ node_id: id, state, previous, accusers: said, at }) {
-    const before = this.#members.get(id);
+    const before = this.#backgrounds.get(id);
     const same = before?.state === state ? before : null;
     // A stream begins with what is so, and leaves out who said it.
-    const accusers = previous === null && same ? same.accusers : said;
-    const isTrouble = state === "SUSPECTED" || state === "FAILED";
-    const isNews = !same || (isTrouble && same.told !== at);
-    if (isNews) {
-      this.#tell(at, state, [`${id} ${STATES[state]}`, accusation({ state, accusers })].filter(Boolean).join(", "), id);
-    }
-    this.#members.set(id, {
-      id,
-      state,
-      since: at,
-      stage: before?.stage ?? -1,
-      accusers,
-      cause: same?.cause ?? "",
-      voter: before?.voter ?? false,
-      heard: performance.now(),
-      told: isNews ? at : (before?.told ?? ""),
-    });
-  }
-
-  /** @param {{leader: string | null, epoch: number, source: string | null, at: string}} event */
-  #takeLeader({ leader: id, epoch, source, at }) {
-    const before = this.#toldLeader ?? this.#leader;
-    if (id !== before.id || (id !== null && epoch !== before.epoch)) {
-      const still = id === before.id && source !== before.source ? " still" : "";
-      this.#tell(at, "LEADER", id === null ? "no leader" : `${id}${still} leads under epoch ${epoch}`);
-    }
-    this.#leader = { id, epoch, source };
-    this.#toldLeader = this.#leader;
-    this.#leaderHeard = performance.now();
-  }
-
-  /** @param {string} at @param {Happening["mark"]} mark @param {string} text @param {string} [member] whose state it tells */
-  #tell(at, mark, text, member) {
-    this.#cluster.events = told(this.#cluster.events, { at, mark, text, member });
+    const accusers = previous === null && same ? same.accusers : this.#named(said);
+    this.#list.member(id, state, accusers, at);
+    this.#backgrounds.set(id, { state, since: at, accusers, cause: same?.cause ?? "" });
   }
 }
 
-/** @param {{source: string, steps: {step: string, by: string, detail: string}[]}} why @param {string} self the agent that says so */
-function causeOf({ source, steps }, self) {
-  if (source === "http") {
-    return `it does not answer the HTTP polls of ${self}`;
-  }
-  const accusers = accusersOf(steps);
-  return accusers.length > 0 ? `it does not answer the probes of ${accusers.join(", ")}` : "other members report that it does not answer";
+/** Why a queue that is on cannot be read, or "". @param {import("./view.js").View} view */
+const obstacleOf = ({ voters, raftTrouble }) => (voters && raftTrouble?.certain ? sentence(raftTrouble.why) : "");
+
+/** @param {string} source @param {string[]} accusers */
+function causeOf(source, accusers) {
+  return accusers.length > 0
+    ? `it does not answer the ${source === "http" ? "HTTP polls" : "probes"} of ${accusers.join(", ")}`
+    : "other members report that it does not answer";
 }

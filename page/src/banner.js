@@ -10,17 +10,17 @@ import { clock, prose } from "./text.js";
 const MOST_DOWN = 5;
 
 /** @param {Member} member */
-const isDown = ({ state, cause }) => state === "FAILED" || state === "SUSPECTED" || Boolean(cause);
+const isDown = ({ state, cause, voter }) => state === "FAILED" || state === "SUSPECTED" || (state === "LEFT" && voter) || Boolean(cause);
 
 /** @param {import("./model.js").Cluster} cluster */
-export function headlines({ service = null, alerts = [], members, named }) {
+export function headlines({ service, alerts = [], members, named }) {
   const down = members.filter((member) => (named ? isDown(member) : member.cause)).sort((a, b) => Number(b.voter ?? false) - Number(a.voter ?? false));
   return { service, alerts, down: down.slice(0, MOST_DOWN), more: down.length - MOST_DOWN };
 }
 
 /** @param {ReturnType<typeof headlines>} headlines */
 export const banner = ({ service, alerts, down, more }) => [
-  ...(service ? [element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, ...prose(service.text))] : []),
+  element("p", { id: "service", "data-key": "service", class: service.ok ? "" : "bad" }, ...prose(service.text)),
   ...down.map(downLine),
   ...(more > 0 ? [element("p", {}, `and ${more} more`)] : []),
   // These come last, because one of them can fill a phone's screen.

@@ -2,13 +2,15 @@ import { AgentSource } from "./agent.js";
 import { banner, headlines } from "./banner.js";
 import { heard } from "./connection.js";
 import { element, find, list, part, write } from "./dom.js";
-import { accusation, count, STATES, summary } from "./model.js";
+import { accusation, STATES } from "./model.js";
 import { ask, encoded, onSilence } from "./net.js";
 import { address, watchOperator } from "./operator.js";
 import { condition, gate, happening, poolList, queue, row, rung, workPlace } from "./panels.js";
 import { watchPointer } from "./pointer.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
+import { inWords, withoutSteps } from "./steps.js";
 import { clock, prose, withLocalTimes } from "./text.js";
+import { leads, summary } from "./view.js";
 import { WorkView } from "./work/view.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -61,12 +63,12 @@ function show(cluster) {
   write(find("summary"), summary(cluster));
   parts.banner(headlines(cluster));
   write(find("leader"), cluster.leader.id ?? "nobody");
-  write(find("epoch"), `epoch ${cluster.leader.epoch}${cluster.leader.source ? `, elected by ${cluster.leader.source}` : ""}`);
+  write(find("epoch"), `${leads(cluster)}, epoch ${cluster.leader.epoch}${cluster.leader.source ? `, elected by ${cluster.leader.source}` : ""}`);
   parts.progress(cluster.progress);
   write(find("asked"), cluster.asked);
   find("finder").hidden = !cluster.named || cluster.members.length <= MOST_NAMES;
   ring.draw(cluster, chosen);
-  parts.legend({ counts: count(cluster.members), voters: cluster.named ? cluster.members.filter(({ voter }) => voter).length : 0 });
+  parts.legend({ counts: cluster.counts, voters: cluster.voters?.length ?? 0 });
   const troubled = cluster.members.filter((member) => accusation(member) !== "");
   parts.accused(troubled.slice(0, MOST_LISTED));
   write(find("more"), troubled.length > MOST_LISTED ? `and ${troubled.length - MOST_LISTED} more` : "");
@@ -88,9 +90,9 @@ function show(cluster) {
   parts.member(member ? [{ member, steps, remark }] : []);
 }
 
-/** @type {{at: string, step: string, by: string, detail: string}[]} how the chosen member came to be what it is */
+/** @type {{at: string, text: string}[]} how the chosen member came to be what it is */
 let steps = [];
-/** What the agent says in place of steps. */
+/** What stands in place of steps. */
 let remark = "";
 /** What the steps are about. */
 let explained = "";
@@ -113,8 +115,9 @@ function explain({ id, state, accusers }) {
       if (explained === subject) {
         explainAgainAt = performance.now() + AGAIN_MS / 2;
         if (why?.state === state) {
-          steps = why.steps;
-          remark = why.message ?? "";
+          const isMember = (/** @type {string} */ name) => shown?.members.some((each) => each.id === name) ?? false;
+          steps = why.steps.map((/** @type {import("./steps.js").Step} */ step) => ({ at: step.at, text: inWords(step, isMember) }));
+          remark = steps.length === 0 ? withoutSteps(why.source) : "";
           show(shown);
           reveal();
         }
@@ -160,7 +163,7 @@ function about(one) {
   return one.flatMap(({ member, steps: led, remark: said }) => [
     element("h3", {}, mark(member.state), ` ${member.id}`),
     element("p", {}, withLocalTimes([...sentences(member), said].filter(Boolean).join(" "))),
-    element("ol", {}, ...led.map(({ at, step, by, detail }) => element("li", {}, `${clock(at)} ${step} by ${by}: ${detail}`))),
+    element("ol", {}, ...led.map(({ at, text }) => element("li", {}, `${clock(at)} ${text}`))),
   ]);
 }
 
@@ -192,8 +195,12 @@ async function start() {
         heard,
       );
     } else {
-      new AgentSource(show, heard);
-      new WorkView(() => shown?.service ?? { ok: true });
+      const work = new WorkView();
+      const changed = (/** @type {Cluster} */ cluster) => {
+        show(cluster);
+        work.take(cluster.service);
+      };
+      new AgentSource(first, changed, heard);
     }
   } catch (problem) {
     heard(String(/** @type {Error} */ (problem).message));

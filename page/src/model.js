@@ -1,7 +1,7 @@
 // What the page knows and says of a cluster. Pure: no network, no document, no clock.
 
 /** @typedef {"ALIVE" | "SUSPECTED" | "FAILED" | "LEFT" | "UNREACHABLE"} State */
-/** @typedef {"pass" | "wait" | "fail"} Verdict */
+/** @typedef {"pass" | "wait" | "fail" | "unknown"} Verdict */
 
 /**
  * @typedef {object} Member
@@ -10,6 +10,7 @@
  * @property {string} since when it came to be so, RFC 3339; "": not known
  * @property {number} stage that it runs; -1: modes of its own, or not known
  * @property {string[]} accusers who holds what led to its state against it
+ * @property {boolean} [down] whether it is certain that it takes no part; one that is only accused may still vote and lead
  * @property {boolean} [voter]
  * @property {string} [cause] why it is down, a clause
  * @property {string} [note] what else is known of it
@@ -18,7 +19,7 @@
 /** @typedef {{id: string | null, epoch: number, source: string | null}} Leader */
 /** @typedef {{ok: boolean, text: string, off?: boolean}} Service whether the cluster serves, and who votes; off: its stage has no queue */
 /** @typedef {{name: string, verdict: Verdict, evidence: string}} Gate */
-/** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string, member?: string}} Happening */
+/** @typedef {{at: string, mark: State | "LEADER" | "NOTE", text: string}} Happening */
 /** @typedef {{id: string, type: string, status: string, node: string | null}} Work */
 
 /**
@@ -32,13 +33,13 @@
  * @property {string | null} trouble why it is not ready
  */
 
+/** @typedef {import("./view.js").View & Parts} Cluster */
+
 /**
- * @typedef {object} Cluster
+ * @typedef {object} Parts
  * @property {string} name
- * @property {Leader} leader
- * @property {Service | null} [service]
+ * @property {Service} service
  * @property {string[]} [alerts] sentences for the first screen
- * @property {Member[]} members in the order of their names
  * @property {boolean} named whether members are known by name, or only how many there are of each state
  * @property {boolean} explains whether whoever answers knows the steps that led to a member's state
  * @property {Rung[]} ladder
@@ -101,14 +102,12 @@ export const otherModes = (stage, membership, consensus) =>
 export const ladder = (describe) =>
   STAGES.map(({ words }, stage) => ({ stage, words, ...describe(stage) })).reverse();
 
-/** @param {readonly Member[]} members @returns {Rung[]} */
-export function ladderOf(members) {
-  const there = members.filter((member) => (member.state === "ALIVE" || member.state === "SUSPECTED") && member.stage >= 0);
-  return ladder((stage) => {
-    const here = there.filter((member) => member.stage === stage).length;
-    return { current: here > 0, note: here > 0 ? `${here} of ${there.length} members` : "" };
+/** @param {import("./view.js").View} view @returns {Rung[]} */
+export const ladderOf = ({ members, size }) =>
+  ladder((stage) => {
+    const here = members.filter((member) => member.state === "ALIVE" && member.stage === stage).length;
+    return { current: here > 0, note: here > 0 ? `${here} of ${size} members` : "" };
   });
-}
 
 /** @param {readonly Member[]} members @returns {Record<State, number>} */
 export function count(members) {
@@ -117,14 +116,8 @@ export function count(members) {
   return counts;
 }
 
-/** @param {Cluster} cluster how it is, in one sentence */
-export function summary(cluster) {
-  const counts = count(cluster.members);
-  const there = cluster.members.length - counts.LEFT;
-  const trouble = /** @type {const} */ (["SUSPECTED", "FAILED", "UNREACHABLE"]).map((state) => counts[state] && `${counts[state]} ${STATES[state]}`);
-  const leads = cluster.leader.id === null ? "no leader" : `${cluster.leader.id} leads under epoch ${cluster.leader.epoch}`;
-  return [`${counts.ALIVE} of ${there} members alive`, ...trouble.filter(Boolean), leads].join(", ");
-}
+/** @param {string} clause */
+export const sentence = (clause) => `${clause.charAt(0).toUpperCase()}${clause.slice(1).replace(/\.$/, "")}.`;
 
 /** Joins texts of which some are whole sentences. @param {string[]} texts */
 export const clauses = (texts, separator = "; ") => texts.map((text, i) => (i < texts.length - 1 ? text.replace(/\.$/, "") : text)).join(separator);
@@ -135,35 +128,9 @@ export const stageInWords = (column) => column.replace(/^->/, "target ").replace
 /** @param {readonly string[]} voters */
 export const majority = (voters) => Math.floor(voters.length / 2) + 1;
 
-/** @param {readonly string[] | null} voters null: Bully elects @param {number} alive how many of them */
-export function voting(voters, alive) {
-  if (voters === null) {
-    return "There are no voters, because Bully elects the leader.";
-  }
-  return voters.length === 0 ? "" : `Voters: ${voters.toSorted(inOrder).join(", ")} (${alive} alive, ${majority(voters)} needed).`;
-}
-
 /** @param {Pick<Member, "state" | "accusers">} member */
 export const accusation = ({ state, accusers }) =>
   state === "ALIVE" || state === "LEFT" || accusers.length === 0 ? "" : `accused by ${accusers.join(", ")}`;
-
-/**
- * Who holds something against a member, from the steps that led to what is thought of it.
- * @param {{step: string, by: string}[]} steps eldest first
- * @returns {string[]}
- */
-export function accusersOf(steps) {
-  /** @type {Set<string>} */
-  const accusers = new Set();
-  for (const { step, by } of steps) {
-    if (step === "refuted" || step === "restarted") {
-      accusers.clear();
-    } else if (["probe-failed", "suspected", "confirmed", "failed"].includes(step)) {
-      accusers.add(by);
-    }
-  }
-  return [...accusers];
-}
 
 /** @param {readonly Happening[]} events newest first @param {Happening} news @returns {Happening[]} */
 export const told = (events, news) => newestFirst([news, ...events]).slice(0, LONGEST_STORY);

@@ -3,22 +3,22 @@
 import { gates } from "./gates.js";
 import { clauses, inOrder, ladder, LOADING, newestFirst, otherModes } from "./model.js";
 import { ask, decoded, repeat } from "./net.js";
-import { membersOf } from "./operator-members.js";
-import { downOf, serviceOf, votersOf, withoutPods } from "./operator-service.js";
+import { serviceOf, withoutPods } from "./operator-service.js";
+import { viewOfStatus } from "./operator-view.js";
+import { cellsOf } from "./view.js";
 import { drains, queueNote, suspension } from "./waits.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./model.js").Happening} Happening */
 
 /**
- * @typedef {object} Brief
+ * @typedef {object} Row
  * @property {string} namespace
  * @property {string} name
  * @property {string | null} phase null: nobody has looked at it yet
  * @property {string | null} stage as `kubectl get` shows it
- * @property {string | null} alive such as 5/5
- * @property {string | null} leader
- * @property {number | null} epoch
+ * @property {string} alive such as 5/5
+ * @property {string} leader
  */
 
 const OFTEN_MS = 2_000;
@@ -26,34 +26,42 @@ const OFTEN_MS = 2_000;
 /** A list of many clusters is long. */
 const MS_A_CLUSTER = 10;
 
-/** @param {Brief} cluster */
+/** @param {Row} cluster */
 export const address = (cluster) => `${cluster.namespace}/${cluster.name}`;
 
 /**
- * @param {(clusters: Brief[], total: number, chosen: string) => void} listed
+ * @param {(clusters: Row[], total: number, chosen: string) => void} listed
  * @param {(cluster: Cluster | string) => void} changed a string says why there is none to show
  * @param {(trouble: string | null) => void} heard whether the operator answers; null: it does
  */
 export function watchOperator(listed, changed, heard) {
-  /** @type {Brief[]} */
-  let clusters = [];
+  /** @type {Row[]} */
+  let rows = [];
   let total = 0;
   let nextList = 0;
+  let showsCluster = false;
 
   const look = async () => {
     try {
       if (performance.now() >= nextList) {
         const list = await ask("status");
-        clusters = list.clusters.sort((/** @type {Brief} */ a, /** @type {Brief} */ b) => inOrder(address(a), address(b)));
+        rows = list.clusters.map((/** @type {any} */ { membership, consensus, ...brief }) => rowOf(brief, viewOfStatus({ membership, consensus }, [])));
+        rows.sort((a, b) => inOrder(address(a), address(b)));
         total = list.total;
-        nextList = performance.now() + Math.max(OFTEN_MS - 100, clusters.length * MS_A_CLUSTER);
+        nextList = performance.now() + Math.max(OFTEN_MS - 100, rows.length * MS_A_CLUSTER);
       }
       const { hash } = location;
-      const chosen = decoded(hash.slice(1)) || choice(clusters);
-      listed(clusters, total, chosen);
-      const cluster = chosen ? await read(chosen) : "There is no cluster yet.";
+      const chosen = decoded(hash.slice(1)) || choice(rows);
+      if (!showsCluster) {
+        listed(rows, total, chosen);
+      }
+      const found = chosen ? await read(chosen) : "There is no cluster yet.";
       if (hash === location.hash) {
-        changed(cluster);
+        // The list is of another moment, so the row of the cluster that is shown comes from that cluster's view.
+        showsCluster = typeof found !== "string";
+        rows = rows.map((row) => (typeof found !== "string" && address(row) === chosen ? found.row : row));
+        listed(rows, total, chosen);
+        changed(typeof found === "string" ? found : found.cluster);
       }
       heard(null);
     } catch (problem) {
@@ -61,11 +69,21 @@ export function watchOperator(listed, changed, heard) {
     }
     return OFTEN_MS;
   };
-  addEventListener("hashchange", () => changed(LOADING));
+  addEventListener("hashchange", () => {
+    showsCluster = false;
+    changed(LOADING);
+  });
   addEventListener("hashchange", repeat(look));
 }
 
-/** The address of a cluster that needs a look, or of the first; "" if there is none. @param {Brief[]} clusters */
+/**
+ * @param {Omit<Row, "alive" | "leader">} brief
+ * @param {import("./view.js").View} view
+ * @returns {Row}
+ */
+const rowOf = ({ namespace, name, phase, stage }, view) => ({ namespace, name, phase, stage, ...cellsOf(view) });
+
+/** The address of a cluster that needs a look, or of the first; "" if there is none. @param {Row[]} clusters */
 function choice(clusters) {
   const chosen = clusters.find(({ phase }) => phase === "Degraded") ?? clusters.find(({ phase }) => phase !== "Stable") ?? clusters[0];
   return chosen ? address(chosen) : "";
@@ -79,7 +97,9 @@ async function read(chosen) {
   }
   try {
     const resource = await ask(`status/${chosen}`);
-    return detail(resource.agentPage ? { ...resource, status: withoutPods(resource.status) } : resource);
+    const status = resource.agentPage ? withoutPods(resource.status) : resource.status;
+    const cluster = detail({ ...resource, status });
+    return { cluster, row: rowOf({ ...resource, phase: status.phase, stage: status.summary?.stage }, cluster) };
   } catch (problem) {
     if (/** @type {Error} */ (problem).cause === 404) {
       return unknown;
@@ -90,23 +110,21 @@ async function read(chosen) {
 
 /** @param {any} resource @returns {Cluster} */
 function detail({ namespace, name, stage: wanted, status, members: seen = [], work = null, pools = [], notice, agentPage }) {
-  const { rollout = {}, membership = {}, consensus = {}, conditions = [], history = [] } = status;
-  const { service, alerts, conditions: troubles } = serviceOf(status, wanted);
-  // The agents name a dead leader until its lease ends.
-  const leads = Boolean(consensus.leader) && !downOf(status).includes(consensus.leader);
+  const { rollout = {}, conditions = [], history = [] } = status;
+  const view = viewOfStatus(status, seen);
+  const { service, alerts, conditions: troubles } = serviceOf(status, view, wanted);
   return {
+    ...view,
     name: `${namespace}/${name}`,
-    leader: { id: leads ? consensus.leader : null, epoch: consensus.epoch ?? 0, source: (leads && consensus.source) || null },
-    ...membersOf(seen, membership, votersOf(status)),
     service,
     alerts: [...alerts, notice].filter(Boolean),
     conditions: troubles,
     explains: false,
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
-    progress: clauses([rollout.message, soak(conditions)].filter(Boolean), ". "),
-    gates: gates(rollout),
+    progress: clauses([progressOf(rollout, view), soak(conditions) ?? ""].filter(Boolean), ". "),
+    gates: gates(status, view),
     asked: "as reported by the agents that answer the operator",
-    work: leads ? work : null,
+    work: view.leader.id === null || view.raftTrouble?.certain ? null : work,
     pools,
     pieces: [],
     workNote: notice && status.summary?.queue === "On" ? "Only the active operator counts the queue." : queueNote(status),
@@ -115,6 +133,17 @@ function detail({ namespace, name, stage: wanted, status, members: seen = [], wo
     events: newestFirst(history.map(past)),
     otherEvents: `Failures and new leaders are ${agentPage ? "printed in the terminal." : `Events: kubectl events -n ${namespace} --for rrc/${name}`}`,
   };
+}
+
+/**
+ * A gate takes the last answer of a frozen agent for a present one. A recorded failure is about the past, and keeps its words.
+ * @param {{message?: string, failure?: string}} rollout @param {import("./view.js").View} view
+ */
+function progressOf({ message = "", failure = "" }, { members }) {
+  const isAlive = (/** @type {string} */ name) => members.some(({ id, state }) => id === name && state === "ALIVE");
+  return message.replace(/(\S+) suspected or failed, but it answers/g, (claim, name) =>
+    isAlive(name) || failure.includes(claim) ? claim : `${name} suspected or failed`,
+  );
 }
 
 /** What the soak has counted, while it runs. @param {{type: string, reason: string, message: string}[]} conditions */

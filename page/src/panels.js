@@ -8,13 +8,14 @@ import { clock, command, prose } from "./text.js";
 import { STATUSES } from "./work/model.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
-/** @typedef {import("./operator.js").Brief} Brief */
+/** @typedef {import("./operator.js").Row} Row */
 
 /** Signs and words both: no colour is needed to read them. */
 const VERDICTS = {
   pass: { sign: "✓", words: "passes" },
   wait: { sign: "…", words: "is pending" },
   fail: { sign: "✗", words: "fails" },
+  unknown: { sign: "?", words: "is unknown" },
 };
 
 const SIGNS = { LEADER: "★", NOTE: "·" };
@@ -92,10 +93,10 @@ export const happening = ({ at, mark: sign, text }) =>
     element("span", {}, ...prose(text)),
   );
 
-/** @param {Brief & {chosen: boolean}} cluster */
+/** @param {Row & {chosen: boolean}} cluster */
 export function row({ chosen, ...cluster }) {
   const name = address(cluster);
   const link = element("a", { href: `#${encodeURIComponent(name)}`, ...(chosen ? { "aria-current": "true" } : {}) }, name);
-  const cells = [cluster.phase ?? "not reconciled yet", stageInWords(cluster.stage ?? ""), cluster.alive ?? "", cluster.leader ?? "none"];
+  const cells = [cluster.phase ?? "not reconciled yet", stageInWords(cluster.stage ?? ""), cluster.alive, cluster.leader];
   return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text)));
 }

@@ -1,6 +1,7 @@
 import { element, list, set, shape, write } from "./dom.js";
 import { accusation, STATES } from "./model.js";
 import { HALF, places } from "./places.js";
+import { leads } from "./view.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./model.js").Member} Member */
@@ -11,7 +12,6 @@ import { HALF, places } from "./places.js";
  * @property {SVGPathElement} mark
  * @property {SVGTextElement | null} name
  * @property {import("./places.js").Place} at
- * @property {Member | null} member as it is drawn; null: not yet
  */
 
 /** Up to so many members have their names beside them. */
@@ -70,6 +70,7 @@ export class Ring {
   );
   /** @type {string | null} */
   #leader = null;
+  #leads = "";
 
   /** @param {Element} svg @param {(id: string) => void} choose hears who was chosen */
   constructor(svg, choose) {
@@ -93,13 +94,12 @@ export class Ring {
       this.#order = order;
       this.#place(cluster);
     }
-    const sameLeader = cluster.leader.id === this.#leader;
     this.#leader = cluster.leader.id;
+    this.#leads = leads(cluster);
     for (const member of cluster.members) {
       const drawn = this.#drawn.get(member.id);
-      if (drawn && !(sameLeader && drawn.member === member)) {
-        drawn.member = member;
-        this.#show(drawn);
+      if (drawn) {
+        this.#show(drawn, member);
       }
     }
     this.#surround(this.#halo, cluster.leader.id, 1.75);
@@ -142,7 +142,7 @@ export class Ring {
         set(made, { role: "option", "data-member": member.id });
       }
       this.#marks.append(made);
-      this.#drawn.set(member.id, { mark: made, name: names ? this.#name(member.id, at) : null, at, member: null });
+      this.#drawn.set(member.id, { mark: made, name: names ? this.#name(member.id, at) : null, at });
     });
   }
 
@@ -158,20 +158,17 @@ export class Ring {
     return made;
   }
 
-  /** @param {Drawn} drawn */
-  #show({ member, mark: drawn, name }) {
-    if (!member) {
-      return;
-    }
-    const leads = member.id === this.#leader;
+  /** @param {Drawn} drawn @param {Member} member */
+  #show({ mark: drawn, name }, member) {
+    const isLeader = member.id === this.#leader;
     set(drawn, { d: MARKS[member.state](this.#size), class: member.state });
     drawn.toggleAttribute("data-voter", Boolean(member.voter));
     if (this.#named) {
-      const words = [member.id, STATES[member.state], leads ? "leads" : "", member.voter ? "votes" : "", accusation(member)];
+      const words = [member.id, STATES[member.state], isLeader ? this.#leads : "", member.voter ? "votes" : "", accusation(member)];
       set(drawn, { "aria-label": words.filter(Boolean).join(", ") });
     }
     if (name) {
-      set(name, { class: leads ? "leads" : "" });
+      set(name, { class: isLeader ? "leads" : "" });
       write(name.lastElementChild ?? name, member.voter ? "voter" : "");
     }
   }

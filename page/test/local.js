@@ -14,7 +14,7 @@ const file = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
  * @property {string} url of the operator's page
  * @property {string[]} agents their addresses
  * @property {(command: string) => void} type at the prompt, where a command waits for the effect of the one before
- * @property {(name: string) => Promise<void>} kill ends an agent at once, and does not wait for an election
+ * @property {(signal: NodeJS.Signals, ...names: string[]) => Promise<void>} signal sends it to the first runs of agents, and does not wait for an election
  * @property {() => string} printed
  */
 
@@ -42,7 +42,10 @@ export async function withLocal(stage, replicas, use, manifest = file("samples/d
       url: await read(/Live page +(\S+)/),
       agents: (await read(/RINGRIFT_URL=(\S+)/)).split(","),
       type,
-      kill: async (name) => void process.kill(Number(await read(new RegExp(`${name} .* pid (\\d+)\\D`))), "SIGKILL"),
+      signal: async (signal, ...names) => {
+        const pids = await Promise.all(names.map((name) => read(new RegExp(`${name} .* pid (\\d+)\\D`))));
+        pids.forEach((pid) => process.kill(Number(pid), signal));
+      },
       printed: () => printed,
     });
   } catch (failure) {

@@ -54,7 +54,7 @@ describe("the local mode", { concurrency: true }, () => {
           assert.equal(await gates(page, "pass"), "");
           await assertOnFirstScreen(page);
 
-          await local.kill("demo-1");
+          await local.signal("SIGKILL", "demo-1");
           await shows(page, "#banner .down", /demo-1 .* since .*\d.*: not running/);
           await shows(page, "#member", /noticed at .*Cause: not running\./);
           const later = await page.locator("#events li").allTextContents();
@@ -85,7 +85,7 @@ describe("the local mode", { concurrency: true }, () => {
           assert.deepEqual(await voters(agentPage), ["demo-0", "demo-1", "demo-2"]);
         });
 
-        await Promise.all(["demo-1", "demo-2"].map(local.kill));
+        await local.signal("SIGKILL", "demo-1", "demo-2");
         await shows(page, "#service", /^Not serving: a majority of the voters is down\. .*\(1 alive, 2 needed\)/);
         await shows(page, "#banner .down", /demo-1, a voter, failed since .*: not running/);
         await shows(page, "#banner .down", /demo-2, a voter, failed since .*: not running/);
@@ -98,7 +98,7 @@ describe("the local mode", { concurrency: true }, () => {
         await assertAccessible(page);
 
         const earlier = local.printed().length;
-        await Promise.all(["demo-0", "demo-3", "demo-4"].map(local.kill));
+        await local.signal("SIGKILL", "demo-0", "demo-3", "demo-4");
         await shows(page, "#service", "Not serving: no agent answers.");
         await shows(page, "#summary", "0 of 5 members alive, 5 not answering");
         assert.equal(await page.locator("#banner .down", { hasText: "not running" }).count(), 5);

@@ -114,6 +114,21 @@ test("a standby operator names who is down, and counts the others", async () => 
   );
 });
 
+test("the list's rows name no dead leader, and the shown cluster's row is not older than the rest", async () => {
+  const documents = operatorDocuments("");
+  const { status } = documents["/status/default/calm"];
+  documents["/status"] = structuredClone(documents["/status"]);
+  const unavailable = [{ name: "calm-0", state: "UNREACHABLE", answers: false, reason: "its pod is terminating", since: "2026-01-02T03:04:05Z" }];
+  Object.assign(status.membership, { unavailable });
+  Object.assign(documents["/status"].clusters[1]?.membership ?? {}, { unavailable: [{ ...unavailable[0], name: "demo-3" }] });
+  await serving(documents, ({ url }) =>
+    visit(browser, `${url}#default/calm`, async (page) => {
+      await page.locator("#summary", { hasText: "2 of 3 members alive" }).waitFor();
+      assert.deepEqual(await page.locator("#clusters td:nth-child(n + 4)").allTextContents(), ["2/3", "none", "3/5", "none", "0/0", "none"]);
+    }),
+  );
+});
+
 test("markup that got in all the same could do nothing", async () => {
   await serving({ "/status": agentStatus(names(3)) }, async ({ url }) => {
     const context = await browser.newContext();
@@ -148,7 +163,7 @@ for (const [name, viewport, colorScheme] of /** @type {const} */ ([
         url,
         async (page) => {
           await page.locator(".accusations path").nth(2).waitFor({ state: "attached" });
-          assert.equal(await page.locator("#gates li:not(.pass)").count(), 0);
+          assert.equal(await page.locator("#gates li:not(.pass, .unknown)").count(), 0);
           await assertFits(page);
           await assertAccessible(page);
           // By keyboard alone: to the ring, and to the second member.

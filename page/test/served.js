@@ -104,6 +104,7 @@ export function operatorDocuments(words) {
     stage: 1,
     lastGoodStage: 1,
     phase: "Canary",
+    summary: { stage: "1->2" },
     rollout: { from: 1, to: 2, step: 1, direction: "Up", message, failingSince: at, waitingFor: ["NoFallback"], failing: ["NoFallback"] },
     membership: { mode: "hybrid", members: 5, alive: 4, suspected: 1, failed: 0 },
     consensus: { leader: "demo-3", epoch: 31, source: "bully" },
@@ -116,6 +117,7 @@ export function operatorDocuments(words) {
   const calm = {
     stage: 4,
     phase: "Stable",
+    summary: { stage: "4" },
     rollout: { from: 4, to: 4, message: "at stage 4", passing: ["Acknowledged", "DataIntact"] },
     membership: { mode: "swim", members: 3, alive: 3, suspected: 0, failed: 0 },
     consensus: { leader: "calm-0", epoch: 7, source: "raft" },
@@ -123,8 +125,8 @@ export function operatorDocuments(words) {
   return {
     "/status": {
       clusters: [
-        { namespace: "default", name: "calm", phase: "Stable", stage: "4", alive: "3/3", leader: "calm-0", epoch: 7 },
-        { namespace: "default", name: "demo", phase: "Canary", stage: "1->2", alive: "4/5", leader: "demo-3", epoch: 31 },
+        { namespace: "default", name: "calm", phase: "Stable", stage: "4", alive: "3/3", membership: calm.membership, consensus: calm.consensus },
+        { namespace: "default", name: "demo", phase: "Canary", stage: "1->2", alive: "4/5", membership: status.membership, consensus: status.consensus },
         { namespace: "default", name: "new" },
       ],
       total: 3,

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { gatesOf, livingLeader, serviceOf } from "../src/agent-service.js";
+import { gatesOf, serviceOf, viewOfAgent } from "../src/agent-service.js";
+import { gates } from "../src/gates.js";
 import { clauses, stageInWords } from "../src/model.js";
+import { viewOfStatus } from "../src/operator-view.js";
+import { inWords } from "../src/steps.js";
 import { clock, withLocalTimes } from "../src/text.js";
+import { summary } from "../src/view.js";
 import { withAgents } from "./agents.js";
 import { assertAccessible, assertInView, launch, PHONE, refresh, visit } from "./browser.js";
 import { agentStatus } from "./served.js";
@@ -45,26 +49,27 @@ test("an agent's page says why there is no work: the stage, no volumes, a lost s
   }
 });
 
+/** @param {string} self @param {string} leader @param {Record<string, string>} states @param {object} [raft] */
+const atStage4 = (self, leader, states, raft) => ({
+  ...agentStatus([self, "a", "b", "c"], states),
+  leader: { id: leader, epoch: 2, source: "raft" },
+  swim_raft: { membership_mode: "swim", consensus_mode: "raft", raft: { enabled: true, available: true, voters: ["a", "b", "c"], leader, ...raft } },
+});
+
 test("a member that does not vote claims no service that it cannot know of", () => {
-  const voters = ["a", "b", "c"];
   const seen = (/** @type {string[]} */ failed, more = {}) => {
-    const status = { ...agentStatus(["d"]), swim_raft: { consensus_mode: "raft", raft: { enabled: true, available: true, voters, ...more } } };
-    /** @type {import("../src/model.js").Member[]} */
-    const members = voters.map((id) => ({ id, state: failed.includes(id) ? "FAILED" : "ALIVE", since: "", stage: 4, accusers: [] }));
-    return serviceOf(status, { members, leader: { id: "a", epoch: 2, source: "raft" }, work: null }).service.ok;
+    const status = atStage4("d", "a", Object.fromEntries(failed.map((id) => [id, "FAILED"])), more);
+    return serviceOf(status, viewOfAgent(status, new Map()), false).service.ok;
   };
   assert.deepEqual([seen(["b"]), seen(["a", "b"]), seen([], { lost_state: { group: LOST_GROUP } })], [true, false, false]);
 });
 
-test("a voter whose Raft has noticed nothing yet agrees with the members that it shows", () => {
-  const voters = ["a", "b", "c"];
-  const raft = { enabled: true, available: true, voters, leader: "b" };
-  const status = { ...agentStatus(["a"]), replicated_state: {}, swim_raft: { membership_mode: "swim", consensus_mode: "raft", raft } };
-  const seen = (/** @type {Record<string, import("../src/model.js").State>} */ states) => {
-    const members = voters.map((id) => ({ id, state: states[id] ?? "ALIVE", since: "", stage: 4, accusers: [], voter: true }));
-    const cluster = { members, leader: livingLeader({ id: "b", epoch: 2, source: "raft" }, members), work: null };
-    const ticks = gatesOf(status, cluster).filter(({ verdict }) => verdict === "pass");
-    return [serviceOf(status, cluster).service.text.split(",")[0], ...ticks.map(({ name }) => name)];
+test("an agent whose Raft has noticed nothing yet agrees with the members that it shows", () => {
+  const seen = (/** @type {Record<string, string>} */ states) => {
+    const status = atStage4("d", "b", states);
+    const view = viewOfAgent(status, new Map());
+    const ticks = gatesOf(status, view).filter(({ verdict, name }) => verdict === "pass" && name !== "no fallback");
+    return [serviceOf(status, view, true).service.text.split(",")[0], ...ticks.map(({ name }) => name)];
   };
   assert.deepEqual(seen({}), ["Serving a leader", "acknowledged", "one leader", "Raft available", "data intact"]);
   assert.deepEqual(seen({ c: "FAILED" }), ["Serving a leader", "one leader", "Raft available", "data intact"]);
@@ -72,6 +77,35 @@ test("a voter whose Raft has noticed nothing yet agrees with the members that it
   assert.deepEqual(seen({ b: "FAILED" }), ["Not serving"]);
   assert.deepEqual(seen({ a: "SUSPECTED", c: "FAILED" }), ["The cluster may not serve", "one leader"]);
   assert.deepEqual(seen({ b: "LEFT", c: "FAILED" }), ["Not serving"]);
+});
+
+test("an agent that has just restarted counts the voters that it has not met", () => {
+  const status = { ...atStage4("a", "b", {}), peers: [] };
+  const view = viewOfAgent(status, new Map());
+  assert.equal(summary(view), "1 of 3 members alive, 2 not answering, b may still lead under epoch 2");
+  assert.match(serviceOf(status, view, true).service.text, /^The cluster may not serve.*\(1 alive, 2 needed\)/);
+});
+
+test("on the operator's page, a member counts while it is wanted, and silence alone fails no gate", () => {
+  const consensus = { mode: "raft", leader: "a", epoch: 2, source: "raft", voters: ["a", "b", "c"] };
+  const left = { mode: "swim", members: 3, alive: 3, unavailable: [{ name: "d", state: "LEFT", answers: false, reason: "its pod is terminating" }] };
+  assert.equal(summary(viewOfStatus({ membership: left, consensus }, [])), "3 of 4 members alive, 1 left, a leads under epoch 2");
+  const stopped = { stage: 4, consensus: { epoch: 2, voters: consensus.voters } };
+  assert.equal(summary(viewOfStatus(stopped, [])), "0 of 0 members alive, no leader");
+
+  const unavailable = consensus.voters.map((name) => ({ name, state: "UNREACHABLE", answers: false, reason: "the operator cannot reach its agent" }));
+  const verdicts = (/** @type {number} */ readyReplicas) => {
+    const status = { stage: 4, readyReplicas, membership: { members: 3, unavailable }, consensus: { epoch: 2, voters: consensus.voters } };
+    return [...new Set(gates(status, viewOfStatus(status, [])).map(({ verdict }) => verdict))];
+  };
+  assert.deepEqual([verdicts(3), verdicts(0)], [["unknown"], ["unknown", "fail"]]);
+});
+
+test("steps name members, and no numbers of processes", () => {
+  const said = (/** @type {string} */ step, /** @type {string} */ by, detail = "no ack") => inWords({ at: "", step, by, detail }, (id) => id === "0123456789ab");
+  assert.equal(said("restarted", "b2cd7a89f6942897", "was instance b2cd7a8918509fe1"), "restarted");
+  assert.equal(said("confirmed", "b2cd7a89f6942897"), "confirmed by another agent: no ack");
+  assert.equal(said("suspected", "0123456789ab"), "suspected by 0123456789ab: no ack");
 });
 
 test("texts are plain, and times are local except in commands", () => {

@@ -5,7 +5,8 @@ import { agentStatus, operatorDocuments, serve } from "./served.js";
 
 /** @param {Record<string, unknown>} documents @param {(page: import("playwright-core").Page) => Promise<void>} use */
 async function looking(documents, use) {
-  const [browser, served] = await Promise.all([launch(), serve(documents)]);
+  const browser = await launch();
+  const served = await serve(documents);
   try {
     await visit(browser, served.url, use);
   } finally {

@@ -25,12 +25,12 @@ export class WorkView {
   #table = new ItemTable(() => this.#refreshNow());
   #panels = [new SweepList(), this.#overview, new OutsideWorkers(), this.#table, this.#item];
   #readAt = "";
-  #service;
+  /** @type {{ok: boolean, off?: boolean}} */
+  #service = { ok: true };
+  #isRead = false;
   #refreshNow;
 
-  /** @param {() => {ok: boolean, off?: boolean}} service what the agent's status says */
-  constructor(service) {
-    this.#service = service;
+  constructor() {
     this.#refreshNow = repeat(() => this.#refresh());
     this.#field("status").append(...STATUSES.map((status) => element("option", {}, status)));
     this.#form.addEventListener("input", () => this.#takeFilter());
@@ -39,6 +39,21 @@ export class WorkView {
     addEventListener("hashchange", () => this.#takeAddress());
     find("views").hidden = false;
     this.#takeAddress();
+  }
+
+  /** Work follows the box above it at once. @param {import("../model.js").Service} service */
+  take({ ok, off }) {
+    if (ok !== this.#service.ok || Boolean(off) !== Boolean(this.#service.off)) {
+      this.#service = { ok, off };
+      this.#noteService();
+      this.#refreshNow();
+    }
+  }
+
+  #noteService() {
+    if (this.#isRead) {
+      write(find("work-problem"), this.#service.ok ? "" : "Work may not start or end now. This is the last state that a voter knows.");
+    }
   }
 
   /** @param {string} name */
@@ -103,23 +118,24 @@ export class WorkView {
 
   /** @param {import("./model.js").Selection} selection @returns {Promise<Error | undefined>} what kept a panel from being refreshed */
   async #show(selection) {
-    if (this.#service().off) {
+    if (this.#service.off) {
       // A voter in shadow mode would still answer from its copy, so this asks only whether the agent is there.
       await ask("status");
       return OFF;
     }
     const sweeps = await this.#records.read(selection);
     find("work-panels").hidden = false;
-    const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service().ok)));
+    const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service.ok)));
     return results.find((result) => result.status === "rejected")?.reason;
   }
 
   /** What was read before stays, marked as old. @param {Error | undefined} problem */
   async #report(problem) {
     find("work-panels").classList.toggle("old", problem !== undefined);
+    this.#isRead = problem === undefined;
     if (problem === undefined) {
       this.#readAt = new Date().toISOString();
-      write(find("work-problem"), this.#service().ok ? "" : "Work may not start or end now. This is the last state that a voter knows.");
+      this.#noteService();
     } else if (needsToken(problem)) {
       find("work-panels").hidden = true;
       write(find("work-problem"), "");

@@ -1,6 +1,8 @@
 package io.ringrift.operator.page;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -20,7 +22,7 @@ import java.util.Optional;
  * @param total how many there are
  */
 public record ClusterList(List<Brief> clusters, int total) {
-    /** So many are listed: some 200 bytes each. */
+    /** So many are listed: some 400 bytes each while they are well. */
     public static final int LONGEST = 1_000;
 
     /**
@@ -29,9 +31,18 @@ public record ClusterList(List<Brief> clusters, int total) {
      * @param stage the actual stage, and where it should be while that differs: {@code 1->2}
      * @param alive members alive of all wanted ones: {@code 5/5}
      * @param leader its node id
+     * @param membership as in the status; from this and {@code consensus} the page makes a row as it makes a cluster's view
      */
     public record Brief(
-            String namespace, String name, Phase phase, String stage, String alive, String leader, Long epoch) {
+            String namespace,
+            String name,
+            Phase phase,
+            String stage,
+            String alive,
+            String leader,
+            Long epoch,
+            @JsonInclude(JsonInclude.Include.NON_NULL) MembershipStatus membership,
+            @JsonInclude(JsonInclude.Include.NON_NULL) ConsensusStatus consensus) {
 
         /** What the resource's status says. */
         public static Brief of(RingRiftCluster cluster) {
@@ -45,7 +56,9 @@ public record ClusterList(List<Brief> clusters, int total) {
                     summary.map(known -> known.stage()).orElse(null),
                     summary.map(known -> known.alive()).orElse(null),
                     consensus.map(known -> known.leader()).orElse(null),
-                    consensus.map(known -> known.epoch()).orElse(null));
+                    consensus.map(known -> known.epoch()).orElse(null),
+                    status.membership(),
+                    status.consensus());
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringrift.operator.api.AcceptedSpecStatus;
 import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -25,17 +26,22 @@ class ClusterListTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
-    void aClusterInBriefIsWhatKubectlShows() throws IOException {
+    void aClusterInBriefHasWhatKubectlShowsAndWhatItsViewIsMadeOf() throws IOException {
         var status = RingRiftClusterStatus.UNKNOWN
                 .with()
                 .stage(1)
                 .phase(Phase.CANARY)
                 .summary(new Summary("1->2", "5/5", "4/5", "Off", "Moving"))
+                .membership(new MembershipStatus("hybrid", 5, 4, 1, 0, false, List.of()))
                 .consensus(new ConsensusStatus("bully", "demo-4", 31L, "bully", 0L, List.of("demo-0"), true))
                 .build();
         assertThat(json(new ClusterList(List.of(Brief.of(cluster(status))), 1))).isEqualTo(JSON.readTree("""
                 {"clusters": [{"namespace": "games", "name": "demo", "phase": "Canary", "stage": "1->2", "alive": "4/5",
-                               "leader": "demo-4", "epoch": 31}],
+                               "leader": "demo-4", "epoch": 31,
+                               "membership": {"mode": "hybrid", "members": 5, "alive": 4, "suspected": 1, "failed": 0,
+                                              "fallbackActive": false},
+                               "consensus": {"mode": "bully", "leader": "demo-4", "epoch": 31, "source": "bully", "term": 0,
+                                             "voters": ["demo-0"], "fallbackActive": true}}],
                  "total": 1}"""));
     }
 
