@@ -55,6 +55,26 @@ export function find(id) {
   return found;
 }
 
+/** Scrolls as little as needed. Of a panel that is taller than the screen, it shows the top. @param {Element} panel */
+export function bringIntoView(panel) {
+  panel.scrollIntoView({ block: "nearest" });
+  panel.firstElementChild?.scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * A row of a table. A narrow screen has no room for columns, so there each cell shows the name of its own.
+ * @param {readonly string[]} columns
+ * @param {HTMLElement[]} cells
+ * @param {Record<string, string>} attributes
+ */
+export function tableRow(columns, cells, attributes = {}) {
+  cells.forEach((cell, i) => set(cell, { "data-column": columns[i] ?? "" }));
+  return element("tr", attributes, ...cells);
+}
+
+/** @param {string} id of a table's head, whose columns do not change */
+export const columnsOf = (id) => [...find(id).querySelectorAll("th")].map((cell) => cell.textContent);
+
 /**
  * Keeps a part of the page up to date. Its nodes are reused, so listeners belong on the target.
  * @template T

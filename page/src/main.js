@@ -1,7 +1,8 @@
 import { AgentSource } from "./agent.js";
 import { banner, headlines } from "./banner.js";
 import { heard } from "./connection.js";
-import { element, find, list, part, write } from "./dom.js";
+import { bringIntoView, element, find, list, part, write } from "./dom.js";
+import { watchFocus } from "./focus.js";
 import { accusation, STATES } from "./model.js";
 import { ask, encoded, onSilence } from "./net.js";
 import { address, watchOperator } from "./operator.js";
@@ -136,7 +137,7 @@ function choose(id) {
 /** Only a choice scrolls the page; later changes of the member do not. */
 function reveal() {
   if (performance.now() - chosenAt < REVEAL_MS) {
-    find("member").scrollIntoView({ block: "nearest" });
+    bringIntoView(find("member"));
   }
 }
 
@@ -209,5 +210,6 @@ async function start() {
 }
 
 watchPointer();
+watchFocus();
 onSilence(heard);
 void start();

@@ -1,6 +1,6 @@
 // The parts of the page beside the ring. Each draws what it is given.
 
-import { element } from "./dom.js";
+import { columnsOf, element, tableRow } from "./dom.js";
 import { stageInWords, STATES } from "./model.js";
 import { address } from "./operator.js";
 import { mark } from "./ring.js";
@@ -98,5 +98,5 @@ export function row({ chosen, ...cluster }) {
   const name = address(cluster);
   const link = element("a", { href: `#${encodeURIComponent(name)}`, ...(chosen ? { "aria-current": "true" } : {}) }, name);
   const cells = [cluster.phase ?? "not reconciled yet", stageInWords(cluster.stage ?? ""), cluster.alive, cluster.leader];
-  return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text)));
+  return tableRow(columnsOf("cluster-columns"), [element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text))]);
 }

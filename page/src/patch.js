@@ -63,7 +63,6 @@ function patchText(node, text) {
 /** Moving a node takes its focus too, so the others move around one that is in use. @param {Element} target @param {Node[]} nodes */
 export function arrange(target, nodes) {
   const wanted = new Set(nodes);
-  const hadFocus = target.contains(document.activeElement);
   [...target.childNodes].filter((node) => !wanted.has(node)).forEach((node) => node.remove());
   /** @type {Node | null} */
   let at = target.firstChild;
@@ -73,8 +72,5 @@ export function arrange(target, nodes) {
     } else {
       target.insertBefore(node, at);
     }
-  }
-  if (hadFocus && !target.contains(document.activeElement)) {
-    /** @type {HTMLElement | null} */ (target.closest("[tabindex]"))?.focus({ preventScroll: true });
   }
 }

@@ -21,8 +21,16 @@ export const withLocalTimes = (sentence) => sentence.replace(UTC, (at) => (Numbe
 const unbroken = (text) =>
   text.split(/(?<!\S)([^\s-]*-\S*)/).map((piece, i) => (i % 2 === 1 ? element("span", { class: "word" }, piece) : piece));
 
-/** @param {string} sentence of an agent or the operator; it may contain a command */
-export const prose = (sentence) => unbroken(withLocalTimes(sentence));
+/** One tap or the Tab key selects all of it. @param {string} text */
+export const command = (text) =>
+  element("code", { class: "command", tabindex: "0", role: "textbox", "aria-readonly": "true", "aria-label": "Command", "data-key": text }, ...unbroken(text));
 
-/** One tap selects all of it. @param {string} text */
-export const command = (text) => element("code", { class: "command" }, ...unbroken(text));
+/** A command is in backquotes, or ends the text after a colon. Elsewhere its end is not certain, and it stays plain text. */
+const COMMAND = /`(kubectl [^`]+)`|(?<=: )(kubectl(?: (?![A-Z])\S*[^\s.,:;])+)(?=\.?$)/;
+
+/** @param {string} sentence @returns {{text: string, isCommand: boolean}[]} */
+export const piecesOf = (sentence) =>
+  sentence.split(COMMAND).flatMap((text, i) => (text ? [{ text, isCommand: i % 3 !== 0 }] : []));
+
+/** @param {string} sentence of an agent or the operator; it may contain a command */
+export const prose = (sentence) => piecesOf(sentence).flatMap(({ text, isCommand }) => (isCommand ? [command(text)] : unbroken(withLocalTimes(text))));

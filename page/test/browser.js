@@ -109,6 +109,22 @@ export async function assertFits(page) {
   assert.ok(/** @type {number} */ (wide) <= /** @type {number} */ (room), `${wide} pixels wide where there are ${room}`);
 }
 
+/** No cell of a table that is shown lies beyond the edge of its panel. @param {Page} page */
+export async function assertWholeRows(page) {
+  const cut = await page
+    .locator("tbody :is(th, td)")
+    .evaluateAll((cells) => cells.filter((cell) => cell.getBoundingClientRect().right > Number(cell.closest(".scroll")?.getBoundingClientRect().right) + 1).map((cell) => cell.textContent));
+  assert.deepEqual(cut, []);
+}
+
+/** Presses Tab until an element has the focus. @param {Page} page @param {import("playwright-core").Locator} target */
+export async function tabTo(page, target) {
+  for (let presses = 0; !(await target.evaluate((element) => element === document.activeElement)); presses++) {
+    assert.ok(presses < 200, `Tab does not reach ${target}`);
+    await page.keyboard.press("Tab");
+  }
+}
+
 /** Panels that load later may move it, so this waits until it is there. @param {Page} page @param {string} selector */
 export async function assertInView(page, selector) {
   const end = Date.now() + PATIENCE_MS;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
 import { after, test } from "node:test";
-import { assertAccessible, assertFits, assertInView, DESKTOP, LAPTOP, launch, PHONE, refresh, visit } from "./browser.js";
+import { assertAccessible, assertFits, assertInView, assertWholeRows, DESKTOP, LAPTOP, launch, PHONE, refresh, tabTo, visit } from "./browser.js";
 import { agentStatus, operatorDocuments, serve, why } from "./served.js";
 
 /** @typedef {import("./served.js").Served} Served */
@@ -75,6 +75,7 @@ test("what the operator says is text, and a roll-out with a fault can be followe
 
       await page.setViewportSize(PHONE);
       await assertFits(page);
+      await assertWholeRows(page);
       await page.getByRole("link", { name: "default/calm" }).press("Enter");
       await page.locator("#name", { hasText: "default/calm" }).waitFor();
       assert.equal(await page.locator("#gates li.pass").count(), 2);
@@ -103,13 +104,15 @@ test("the operator's page leads with a lost state, and with a cluster that has n
 
 test("a standby operator names who is down, and counts the others", async () => {
   const documents = operatorDocuments("");
-  const calm = Object.assign(documents["/status/default/calm"], { notice: "This operator is a standby." });
+  const calm = Object.assign(documents["/status/default/calm"], { notice: "This operator is a standby. Run: kubectl port-forward operator-1 8080" });
   const unavailable = [{ name: "calm-0", state: "UNREACHABLE", reason: "its pod is terminating", since: "2026-01-02T03:04:05Z" }];
   Object.assign(calm.status.membership, { unavailable });
   await serving(documents, ({ url }) =>
     visit(browser, `${url}#default/calm`, async (page) => {
       await page.locator("#banner", { hasText: /the leader calm-0 is down.*calm-0 not answering since .*: its pod is terminating.*is a standby/ }).waitFor();
       assert.match((await page.locator("#summary").textContent()) ?? "", /^2 of 3 members alive, 1 not answering, no leader/);
+      await tabTo(page, page.locator("#banner .command"));
+      assert.equal(await page.evaluate(() => String(getSelection())), "kubectl port-forward operator-1 8080");
     }),
   );
 });
@@ -257,7 +260,7 @@ test("events and steps follow a member that returns while no event arrives, and 
   );
 });
 
-test("a phone shows the state beside a long name and whole options, and nothing under the name of what is loading", async () => {
+test("a phone shows whole rows with long names and whole options, and nothing under the name of what is loading", async () => {
   const name = "resnet50-imagenet-learning-rate-and-weight-decay-2026-01";
   const at = "2026-01-02T03:04:05Z";
   const counts = { pending: 0, claimed: 0, running: 0, completed: 1, failed: 0, cancelled: 0, deleted: 0, total: 1 };
@@ -276,10 +279,7 @@ test("a phone shows the state beside a long name and whole options, and nothing 
   const use = async (/** @type {import("playwright-core").Page} */ page) => {
     await page.locator("#output", { hasText: "the second attempt" }).waitFor();
     await page.locator("#items tr").waitFor();
-    for (const table of ["#sweep-rows", "#items"]) {
-      const hidden = await page.locator(`${table} td:nth-child(3)`).evaluate((cell) => cell.getBoundingClientRect().right - Number(cell.closest(".scroll")?.getBoundingClientRect().right));
-      assert.ok(hidden <= 0, `${hidden} pixels of the state in ${table} are out of view`);
-    }
+    await assertWholeRows(page);
     const collect = page.locator("#sweep-facts .command").first();
     await collect.click();
     assert.equal(await page.evaluate(() => String(getSelection())), `ringrift work results --sweep ${name} --collect >> ${name}.jsonl`);

@@ -5,7 +5,7 @@ import { gates } from "../src/gates.js";
 import { clauses, stageInWords } from "../src/model.js";
 import { viewOfStatus } from "../src/operator-view.js";
 import { inWords } from "../src/steps.js";
-import { clock, withLocalTimes } from "../src/text.js";
+import { clock, piecesOf, withLocalTimes } from "../src/text.js";
 import { summary } from "../src/view.js";
 import { withAgents } from "./agents.js";
 import { assertAccessible, assertInView, launch, PHONE, refresh, visit } from "./browser.js";
@@ -106,6 +106,14 @@ test("steps name members, and no numbers of processes", () => {
   assert.equal(said("restarted", "b2cd7a89f6942897", "was instance b2cd7a8918509fe1"), "restarted");
   assert.equal(said("confirmed", "b2cd7a89f6942897"), "confirmed by another agent: no ack");
   assert.equal(said("suspected", "0123456789ab"), "suspected by 0123456789ab: no ack");
+});
+
+test("a command in a sentence is set apart only where its end is certain", () => {
+  const commands = (/** @type {string} */ sentence) => piecesOf(sentence).flatMap(({ text, isCommand }) => (isCommand ? [text] : []));
+  const [restore, annotate] = ["kubectl ringrift restore -n a b -f FILE", "kubectl annotate rrc b ringrift.io/x=2026-01-02T03:04:05Z"];
+  assert.deepEqual(commands(`Restore it with \`${restore}\`. Then acknowledge it: ${annotate}`), [restore, annotate]);
+  assert.deepEqual(commands("For its Events, run: kubectl describe pod -n a b-0."), ["kubectl describe pod -n a b-0"]);
+  assert.deepEqual(commands(`Run: ${annotate} No leader is elected.`), []);
 });
 
 test("texts are plain, and times are local except in commands", () => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { TOKEN } from "./agents.js";
-import { assertAccessible, assertFits, assertInView, focused, LAPTOP, OTHER_HOST, PHONE, refresh, visit } from "./browser.js";
+import { assertAccessible, assertFits, assertInView, assertWholeRows, focused, LAPTOP, OTHER_HOST, PHONE, refresh, tabTo, visit } from "./browser.js";
 
 /** @typedef {import("./agents.js").Agent} Agent */
 /** @typedef {import("playwright-core").Page} Page */
@@ -166,8 +166,65 @@ async function marksOldData(page, agent) {
   assert.match(await page.locator("#item-facts").innerText(), /running/);
 }
 
+/** @param {Page} page @param {Agent} agent */
+async function worksByKeyboard(page, agent) {
+  await page.goto(`${agent.url}/ui#work?sweep=grid`);
+  await page.context().grantPermissions(["clipboard-read"]);
+  const commands = ["ringrift work results --sweep grid --collect >> grid.jsonl", "ringrift work release --sweep grid"];
+  for (const text of commands) {
+    await tabTo(page, page.locator(".command", { hasText: text }));
+    await page.keyboard.press("ControlOrMeta+C");
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), text);
+  }
+  // Each of these links is hidden by what it selects.
+  for (const link of [page.locator("#types th a"), page.getByRole("link", { name: "Show all work" })]) {
+    await tabTo(page, link);
+    await page.keyboard.press("Enter");
+    await page.locator("#overview-title:focus").waitFor();
+  }
+  await page.locator("#items tr").nth(49).waitFor();
+  await tabTo(page, page.locator("#older"));
+  await page.keyboard.press("Enter");
+  await page.locator("#newer[aria-disabled=false]").waitFor();
+  await page.keyboard.press("Shift+Tab");
+  await page.keyboard.press("Enter");
+  await page.locator("#newer[aria-disabled=true]:focus").waitFor();
+}
+
+/** @param {Page} page @param {Agent} agent */
+async function worksOnPhone(page, agent) {
+  await page.setViewportSize(PHONE);
+  await page.goto(`${agent.url}/ui#work?prefix=lr-`);
+  await page.locator("#items").getByRole("link", { name: "lr-0" }).click();
+  await page.locator("#output", { hasText: "100%" }).waitFor();
+  await assertInView(page, "#item-title");
+  await page.getByRole("link", { name: "Close" }).click();
+  await page.getByLabel("Id prefix").fill("");
+  await page.locator("#sweep-rows tr").first().waitFor();
+  await page.locator("#types tr", { hasText: "grid" }).waitFor();
+  await assertWholeRows(page);
+}
+
+/** @param {Page} page @param {Agent} agent */
+async function explainsBadAddresses(page, agent) {
+  await page.goto(`${agent.url}/ui#work?status=bogus`);
+  await page.locator("#filter-problem", { hasText: /"bogus".*Allowed: pending, claimed/ }).waitFor();
+  await page.locator("#items tr").first().waitFor();
+  for (const name of ["prefix", "type", "sweep"]) {
+    await page.goto("about:blank");
+    await page.goto(`${agent.url}/ui#work?${name}=${"x".repeat(600)}`);
+    await page.locator("#work-problem", { hasText: /\w/ }).waitFor();
+    await page.locator("#item-list", { hasText: "cannot be shown" }).waitFor();
+    assert.doesNotMatch(await page.locator("#work-view").innerText(), /Loading/);
+  }
+}
+
 /** The agent is dead afterwards. @param {Page} page @param {Agent} agent */
 export async function useWhileItChanges(page, agent) {
+  await page.setViewportSize(LAPTOP);
+  await worksByKeyboard(page, agent);
+  await explainsBadAddresses(page, agent);
+  await worksOnPhone(page, agent);
   await page.setViewportSize(LAPTOP);
   await keepsFocusAndClicks(page, agent);
   await keepsFocusWhileItemLoads(page);

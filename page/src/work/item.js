@@ -1,6 +1,6 @@
 // One work item: its state, attempts and documents.
 
-import { element, find, part, set, write } from "../dom.js";
+import { bringIntoView, element, find, part, set, write } from "../dom.js";
 import { ask, encoded } from "../net.js";
 import { clock } from "../text.js";
 import { facts } from "./elements.js";
@@ -80,10 +80,15 @@ export class ItemPanel {
     }
   }
 
+  /** @param {string} why */
+  fail(why) {
+    this.#loading.fail(why);
+  }
+
   reveal() {
     if (this.#id !== "") {
       find("item-title").focus({ preventScroll: true });
-      find("item").scrollIntoView({ block: "nearest" });
+      bringIntoView(find("item"));
       this.#isSettling = true;
     }
   }

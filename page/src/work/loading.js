@@ -1,6 +1,6 @@
 // Keeps what was read for one selection from standing under the name of another.
 
-import { element, find } from "../dom.js";
+import { element, find, write } from "../dom.js";
 import { LOADING } from "../model.js";
 
 export class Loading {
@@ -18,7 +18,13 @@ export class Loading {
     if (subject !== this.#wanted) {
       this.#wanted = subject;
       this.#note.hidden = false;
+      write(this.#note, LOADING);
     }
+  }
+
+  /** Replaces "Loading", if that is shown. @param {string} why */
+  fail(why) {
+    write(this.#note, why);
   }
 
   /** A late answer about an earlier subject stays hidden. @param {string} subject of what was just drawn */

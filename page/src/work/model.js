@@ -20,6 +20,10 @@ export function selectionOf(hash) {
   return selection.sweep ? { ...selection, prefix: "" } : selection;
 }
 
+/** What is wrong with an address, or "". @param {Selection} selection */
+export const mistakeIn = ({ status }) =>
+  status === "" || STATUSES.includes(status) ? "" : `The status "${status}" in the address is unknown, so all are shown. Allowed: ${STATUSES.join(", ")}.`;
+
 /** @param {Partial<Selection>} selection */
 export const hashOf = (selection) => VIEW + queryOf(selection);
 

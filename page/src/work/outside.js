@@ -1,6 +1,6 @@
 // The workers with a limited token: what they hold, and when they were last heard.
 
-import { element, find, list } from "../dom.js";
+import { columnsOf, element, find, list, tableRow } from "../dom.js";
 import { ask } from "../net.js";
 import { formatDuration, hashOf } from "./model.js";
 
@@ -39,11 +39,9 @@ function rowOf({ node_id: node, cordoned, heard_seconds_ago: seconds, held, work
 /** @param {WorkerRow} row */
 function workerRow({ node, cordoned, heard, silent, ids, more }) {
   const links = ids.flatMap((id) => [element("a", { href: hashOf({ id }), "data-key": id }, id), " "]);
-  return element(
-    "tr",
-    {},
+  return tableRow(columnsOf("outside-columns"), [
     element("th", { scope: "row" }, node, element("i", {}, cordoned ? " cordoned" : "")),
     element("td", silent ? { class: "bad" } : {}, heard),
     element("td", {}, ...links, more > 0 ? `and ${more} more` : ids.length === 0 ? "nothing" : ""),
-  );
+  ]);
 }

@@ -1,6 +1,6 @@
 // The progress of the selected work, and its counts and rates by type.
 
-import { element, find, list, part, write } from "../dom.js";
+import { element, find, list, part, tableRow, write } from "../dom.js";
 import { ask } from "../net.js";
 import { bar } from "./elements.js";
 import { Loading } from "./loading.js";
@@ -79,6 +79,11 @@ export class Overview {
     this.#loading.drawn(queryOf({ sweep, prefix, type }));
   }
 
+  /** @param {string} why */
+  fail(why) {
+    this.#loading.fail(why);
+  }
+
   /** Withdraws the estimate while work cannot be read. @param {string} note */
   halt(note) {
     this.#rates = new RateMeter(this.#filter);
@@ -124,11 +129,9 @@ function typeRow({ type, sweep, prefix, counts, note, waiting, ending, failing }
     const link = element("a", { href: hashOf({ sweep, prefix, type, status }), class: count > 0 ? "" : "none", "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
     return element("td", status === "failed" && count > 0 ? { class: "bad" } : {}, link);
   });
-  return element(
-    "tr",
-    {},
+  return tableRow(COLUMNS, [
     element("th", { scope: "row" }, element("a", { href: hashOf({ sweep, prefix, type }) }, type), element("i", {}, note)),
     ...cells,
     ...[waiting, ending, failing].map((text) => element("td", {}, text)),
-  );
+  ]);
 }

@@ -1,6 +1,6 @@
 // The table of sweeps, and the facts of the selected one.
 
-import { element, find, list, part, write } from "../dom.js";
+import { columnsOf, element, find, list, part, tableRow, write } from "../dom.js";
 import { bar, facts } from "./elements.js";
 import { firstLine, formatCount, hashOf } from "./model.js";
 import { collectCommand, commandFor, countsOf, forgottenOf, formatBytes, largestHolder, listed, shortProgress, stateOf } from "./sweep-model.js";
@@ -29,9 +29,7 @@ function sweepRow({ sweep, chosen, holdsMost }) {
   const { name, failed, last_error: lastError } = sweep;
   const state = stateOf(sweep);
   const error = lastError ? firstLine(lastError.error) : "";
-  return element(
-    "tr",
-    {},
+  return tableRow(columnsOf("sweep-columns"), [
     element("th", { scope: "row", title: name }, element("a", { href: hashOf({ sweep: name }), ...(chosen ? { "aria-current": "true" } : {}) }, name)),
     element("td", {}, shortProgress(sweep), ...(sweep.size === null ? [] : [bar(countsOf(sweep))])),
     element("td", state.bad ? { class: "bad" } : {}, state.text, element("b", {}, holdsMost ? "uses the most space" : "")),
@@ -43,7 +41,7 @@ function sweepRow({ sweep, chosen, holdsMost }) {
     number(formatBytes(sweep.bytes)),
     number(formatBytes(sweep.pinned_bytes)),
     element("td", { class: "wide", title: error }, lastError ? element("a", { href: hashOf({ sweep: name, id: lastError.work_id }) }, error || lastError.work_id) : ""),
-  );
+  ]);
 }
 
 /** @param {string} text */

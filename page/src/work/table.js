@@ -1,6 +1,6 @@
 // One page of the selected work items.
 
-import { element, find, list, part } from "../dom.js";
+import { element, find, list, part, set, tableRow } from "../dom.js";
 import { ask } from "../net.js";
 import { clock } from "../text.js";
 import { isInUse } from "../patch.js";
@@ -77,8 +77,9 @@ export class ItemTable {
     }
     this.#loading.drawn(place);
     this.#next = page.next;
-    find("older").toggleAttribute("disabled", page.next === null);
-    find("newer").toggleAttribute("disabled", this.#cursors.length === 0);
+    // A button that is disabled outright would lose the focus.
+    set(find("older"), { "aria-disabled": String(page.next === null) });
+    set(find("newer"), { "aria-disabled": String(this.#cursors.length === 0) });
     this.#columns(whole ? COLUMNS_WITH_DOCUMENTS : COLUMNS);
     this.#show(
       place,
@@ -93,6 +94,11 @@ export class ItemTable {
         detail: detailOf(item),
       })),
     );
+  }
+
+  /** @param {string} why */
+  fail(why) {
+    this.#loading.fail(why);
   }
 
   /** A row with the focus or a selection keeps its place when newer items push it off the page. @param {string} query @param {ItemRow[]} rows */
@@ -126,12 +132,14 @@ function detailOf({ status, error, result, progress, pending_message: reason, cl
 
 /** @param {ItemRow} row */
 const itemRow = ({ id, href, chosen, type, config, status, changed, detail, gone }) =>
-  element(
-    "tr",
+  tableRow(
+    config === null ? COLUMNS : COLUMNS_WITH_DOCUMENTS,
+    [
+      element("th", { scope: "row" }, element("a", { href, ...(chosen ? { "aria-current": "true" } : {}) }, id)),
+      config === null ? element("td", {}, type) : element("td", { class: "verbatim", title: config }, config),
+      element("td", status === "failed" ? { class: "bad" } : {}, gone ? `was ${status}` : status),
+      element("td", {}, element("time", { datetime: changed }, clock(changed))),
+      element("td", { class: "wide verbatim", title: detail }, detail),
+    ],
     gone ? { class: "gone", title: "This item has left the page, and is no longer updated." } : {},
-    element("th", { scope: "row" }, element("a", { href, ...(chosen ? { "aria-current": "true" } : {}) }, id)),
-    config === null ? element("td", {}, type) : element("td", { class: "verbatim", title: config }, config),
-    element("td", status === "failed" ? { class: "bad" } : {}, gone ? `was ${status}` : status),
-    element("td", {}, element("time", { datetime: changed }, clock(changed))),
-    element("td", { class: "wide verbatim", title: detail }, detail),
   );

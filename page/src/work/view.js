@@ -5,7 +5,7 @@ import { ask, needsToken, NO_ANSWER, repeat } from "../net.js";
 import { clock, withLocalTimes } from "../text.js";
 import { ItemPanel } from "./item.js";
 import { Login } from "./login.js";
-import { hashOf, selectionOf, STATUSES } from "./model.js";
+import { hashOf, mistakeIn, selectionOf, STATUSES } from "./model.js";
 import { OutsideWorkers } from "./outside.js";
 import { Overview } from "./overview.js";
 import { explain, isOff, OFF } from "./refusals.js";
@@ -24,6 +24,7 @@ export class WorkView {
   #item = new ItemPanel(() => this.#refreshNow());
   #table = new ItemTable(() => this.#refreshNow());
   #panels = [new SweepList(), this.#overview, new OutsideWorkers(), this.#table, this.#item];
+  #selecting = [this.#overview, this.#table, this.#item];
   #readAt = "";
   /** @type {{ok: boolean, off?: boolean}} */
   #service = { ok: true };
@@ -61,6 +62,12 @@ export class WorkView {
     return /** @type {HTMLInputElement} */ (this.#form.elements.namedItem(name));
   }
 
+  /** What the address selects, without a status that does not exist. */
+  #selection() {
+    const selection = selectionOf(location.hash);
+    return selection && mistakeIn(selection) ? { ...selection, status: "" } : selection;
+  }
+
   /** Brings into view what a link selects. @param {HTMLAnchorElement} link */
   #follow(link) {
     const wanted = selectionOf(link.hash);
@@ -74,7 +81,7 @@ export class WorkView {
   }
 
   #takeAddress() {
-    const selection = selectionOf(location.hash);
+    const selection = this.#selection();
     document.body.classList.toggle("shows-work", selection !== null);
     find("work-view").hidden = selection === null;
     find(selection ? "to-work" : "to-cluster").setAttribute("aria-current", "page");
@@ -95,19 +102,23 @@ export class WorkView {
 
   /** The panels learn of a selection at once, because its data may take long. */
   #select() {
-    const selection = selectionOf(location.hash);
+    const selection = this.#selection();
     if (selection !== null) {
-      [this.#overview, this.#table, this.#item].forEach((panel) => panel.select(selection));
+      write(find("filter-problem"), mistakeIn(selectionOf(location.hash) ?? selection));
+      this.#selecting.forEach((panel) => panel.select(selection));
     }
     this.#refreshNow();
   }
 
   async #refresh() {
-    const selection = selectionOf(location.hash);
+    const selection = this.#selection();
     if (selection !== null) {
       const loggedIn = this.#login.begin();
       const problem = await this.#show(selection).catch((/** @type {Error} */ failure) => failure);
       await this.#report(problem);
+      if (problem && problem.message !== NO_ANSWER && !needsToken(problem) && hashOf(selection) === hashOf(this.#selection() ?? {})) {
+        this.#selecting.forEach((panel) => panel.fail("This cannot be shown. The reason is at the top."));
+      }
       if (problem?.message !== NO_ANSWER) {
         loggedIn(problem && needsToken(problem) ? problem : null);
       }
@@ -123,7 +134,11 @@ export class WorkView {
       await ask("status");
       return OFF;
     }
-    const sweeps = await this.#records.read(selection);
+    const sweeps = await this.#records.read(selection).catch((/** @type {Error} */ problem) => {
+      // A filter that the agent refuses must be within reach, so that it can be corrected.
+      find("work-panels").hidden &&= problem.cause !== 400;
+      throw problem;
+    });
     find("work-panels").hidden = false;
     const results = await Promise.allSettled(this.#panels.map((panel) => panel.refresh(selection, sweeps, this.#service.ok)));
     return results.find((result) => result.status === "rejected")?.reason;
