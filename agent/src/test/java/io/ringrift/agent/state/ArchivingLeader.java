@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.room.RoomPlanner;
 import io.ringrift.agent.state.timeline.Retention;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +30,7 @@ public final class ArchivingLeader {
 
     public ArchivingLeader(Replica replica, long limitBytes) {
         this.replica = replica;
-        replica.usualKind = EntryKinds.ARCHIVE;
-        ask(StateMemory.finishedRoom(127 * MIB, limitBytes));
+        ask(StateMemory.finishedRoom(Replica.DEFAULT_HEAP_BYTES, limitBytes));
         ask(new QueueCommands.Keep(new Retention(3 * DAY, 7 * DAY)));
     }
 
@@ -43,15 +40,7 @@ public final class ArchivingLeader {
     }
 
     public Answer ask(Command command) {
-        Answer answer = replica.ask(command);
-        for (List<Command> due = due(); !due.isEmpty(); due = due()) {
-            due.forEach(replica::ask);
-        }
-        return answer;
-    }
-
-    private List<Command> due() {
-        return RoomPlanner.next(replica.state.work(), replica.state.finishedLimit());
+        return replica.askAndPlanRoom(command);
     }
 
     public void add(String id, String type, String... dependsOn) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Cordon;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.NodeWork;
 import io.ringrift.agent.state.model.StateRequest;
@@ -183,6 +184,7 @@ class CordonTest {
 
     @Test
     void aSnapshotIsOfVersion3OnlyWhileItHoldsSomethingOfIt() throws IOException {
+        replica.writing(EntryKinds.FIRST);
         replica.add("a", "t");
         replica.cordon("n1", "user", FOR_GOOD);
         assertThat(replica.snapshot()[0]).isEqualTo((byte) Formats.CORDONS);
@@ -193,7 +195,7 @@ class CordonTest {
     }
 
     @Test
-    void aRestoreBringsRulesAndLeavesCordons() {
+    void aRestoreBringsRulesAndLeavesCordons() throws IOException {
         replica.add("a", "t");
         replica.ask(new Command.PauseType("t", true));
         replica.cordon("n1", "user", FOR_GOOD);
@@ -204,7 +206,7 @@ class CordonTest {
         assertThat(other.ask(new Command.RestoreAny(1, 0, true, backup)))
                 .as("older voters could not read it")
                 .isInstanceOf(Answer.Refusal.class);
-        assertThat(other.ask(new Command.RestoreVersion3(1, 0, true, backup))).isInstanceOf(Answer.Done.class);
+        assertThat(other.restore(backup)).isInstanceOf(Answer.Done.class);
 
         assertThat(other.state.work().cordons.nodes()).containsExactly("n2");
         assertThat(other.claim("n1", 1)).isEmpty();

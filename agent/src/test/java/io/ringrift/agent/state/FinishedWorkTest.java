@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RoomCommands;
@@ -276,7 +277,8 @@ class FinishedWorkTest {
 
     @Test
     void theUpgradeKeepsWhatWasHeldAndLetsTheStoppedServiceGoOn() {
-        SweepReplica old = SweepReplica.keepingResults();
+        SweepReplica old = new SweepReplica();
+        old.replica.writing(EntryKinds.SAFE_RESULTS);
         var terms = new Command.Terms(60_000, 0, 0, List.of(), false, 3 * DAY, "", true);
         for (int i = 0; i < 60; i++) {
             old.ask(new Command.AddWork(
@@ -286,7 +288,7 @@ class FinishedWorkTest {
         long stopped = old.replica.state.work().counts().get(Status.PENDING);
         WorkItem before = old.get("job0");
 
-        ArchivingLeader upgraded = new ArchivingLeader(old.replica, 0);
+        ArchivingLeader upgraded = new ArchivingLeader(old.replica.writing(EntryKinds.USUAL), 0);
 
         assertThat(upgraded.run("t", 1, LARGE)).isPositive().isEqualTo(stopped);
         assertThat(upgraded.replica.work("job0")).usingRecursiveComparison().isEqualTo(before);

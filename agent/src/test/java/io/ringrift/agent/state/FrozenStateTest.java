@@ -61,9 +61,10 @@ class FrozenStateTest {
         ReplicatedState then = Replica.restored(Files.readAllBytes(release.resolve(StateFixtures.SNAPSHOT)));
         Replica replica = new Replica();
         replica.now = then.nowMillis();
+        // A restore switches to today's rules, as any other request does.
+        Replica.switchToTodaysRules(then);
 
-        Replica.restoreCommands(Files.readAllBytes(release.resolve(StateFixtures.BACKUP)))
-                .forEach(replica::ask);
+        replica.restore(Files.readAllBytes(release.resolve(StateFixtures.BACKUP)));
 
         for (Command.Read read : StateFixtures.reads()) {
             assertThat(replica.state.read(read, OptionalLong.empty()))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.List;
@@ -31,6 +32,7 @@ class LargeResultsTest {
 
     @Test
     void anAbandonedSweepHoldsNoResultOfAnotherBack() {
+        sweeps.replica.writing(EntryKinds.SWEEPS);
         List<WorkItem> other = running("b-", 2);
         List<WorkItem> abandoned = running("a-", 40);
         assertThat(abandoned.stream().filter(this::report).count()).isBetween(20L, 30L);
@@ -40,6 +42,7 @@ class LargeResultsTest {
 
     @Test
     void unacknowledgedResultsCountAsUsedSpace() {
+        sweeps.replica.writing(EntryKinds.SWEEPS);
         running("a-", 10).forEach(this::report);
         assertThat(sweeps.replica.state.use().bytes()).isGreaterThan(10L * BYTES);
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -305,6 +306,7 @@ class LeaseTest {
 
     @Test
     void whatHasNothingOfThisIsWrittenAsTheFirstVersionDoes() throws IOException {
+        replica.writing(EntryKinds.FIRST);
         replica.add("a", 50);
         assertThat(replica.snapshot()[0]).isEqualTo((byte) 1);
         add("b", 10, 0, 0);

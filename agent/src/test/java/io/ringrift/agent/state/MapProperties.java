@@ -80,10 +80,10 @@ class MapProperties {
             }
             if (random.nextInt(10) == 0) {
                 queue.fail(item, json("1"), true);
-                running.remove(item);
-            } else if (queue.complete(item, random.nextInt(largest)) instanceof Answer.Work) {
-                running.remove(item);
+            } else {
+                assertThat(queue.complete(item, random.nextInt(largest))).isInstanceOf(Answer.Work.class);
             }
+            running.remove(item);
         }
 
         private void flood(int step) {

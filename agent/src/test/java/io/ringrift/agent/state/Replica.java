@@ -13,9 +13,11 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.SlowSteps;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.room.RoomPlanner;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,14 +29,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** A replicated state as its leader sees it: every request is an entry of its own, of the kind that suits the state, at the time that the test says. */
+/** A replicated state as its leader sees it: every request is an entry of its own, at the time that the test says. */
 public final class Replica {
     public static final byte[] NOTHING = json("null");
+    static final long DEFAULT_HEAP_BYTES = 127L << 20;
 
     public final ReplicatedState state;
     public long epoch = 1;
     public long now = 1_000_000;
-    int usualKind = EntryKinds.FIRST;
+    private int usualKind = EntryKinds.USUAL;
 
     public Replica() {
         this(StateHeap.unlimited());
@@ -51,6 +54,12 @@ public final class Replica {
     public Replica(StateHeap heap, SlowSteps slow, ArchiveDisk disk) {
         state = new ReplicatedState(heap, slow, disk);
         state.apply(ReplicatedState.begin(epoch, "n1"));
+    }
+
+    /** Writes entries of an older kind from now on, as stored logs have them. A request may raise its entry's kind. */
+    public Replica writing(int kind) {
+        usualKind = kind;
+        return this;
     }
 
     public static byte[] json(String text) {
@@ -110,6 +119,11 @@ public final class Replica {
         return commands;
     }
 
+    /** Restores a backup with its finished work, and returns the last answer. */
+    public Answer restore(byte[] backup) throws IOException {
+        return restoreCommands(backup).stream().map(this::ask).toList().getLast();
+    }
+
     /** Applies every piece, and returns the last answer. */
     public Answer restore(RestorePlan plan) throws IOException {
         Answer answer;
@@ -139,14 +153,30 @@ public final class Replica {
         return ask(new StateRequest(Optional.of(new StateRequest.Once.Key(key, false)), OptionalLong.empty(), command));
     }
 
-    /** Entries have the lowest kind that serves, as in stored logs, so that the rules of each kind stay tested. */
-    private boolean isNearlyFull() {
-        return state.bytes() > Math.min(state.limitBytes(), Budget.MAX_BYTES) / 4 * 3;
+    /** Also proposes what the leader then decides about finished work, which has the least room unless a test sets it. */
+    Answer askAndPlanRoom(Command command) {
+        Answer answer = ask(command);
+        if (usualKind >= EntryKinds.ARCHIVE && state.work().archived().limit().equals(RoomCommands.Limit.UNKNOWN)) {
+            ask(StateMemory.finishedRoom(DEFAULT_HEAP_BYTES, 0));
+        }
+        for (List<Command> due = dueForRoom(); !due.isEmpty(); due = dueForRoom()) {
+            due.forEach(this::ask);
+        }
+        return answer;
+    }
+
+    private List<Command> dueForRoom() {
+        return RoomPlanner.next(state.work(), state.finishedLimit());
+    }
+
+    /** The first leaders raised the kind once the state was nearly full. */
+    private int kind() {
+        boolean isNearlyFull = state.bytes() > Math.min(state.limitBytes(), Budget.MAX_BYTES) / 4 * 3;
+        return isNearlyFull ? Math.max(usualKind, EntryKinds.ROOM) : usualKind;
     }
 
     public Answer ask(StateRequest request) {
-        Applied applied = state.apply(ReplicatedState.batch(
-                isNearlyFull() ? EntryKinds.ROOM : usualKind, epoch, now, List.of(request.encode())));
+        Applied applied = state.apply(ReplicatedState.batch(kind(), epoch, now, List.of(request.encode())));
         assertThat(applied.accepted()).isTrue();
         try {
             return Answer.decode(applied.results().getFirst());
@@ -205,6 +235,12 @@ public final class Replica {
         ReplicatedState state = new ReplicatedState();
         state.readSnapshot(new ByteArrayInputStream(snapshot)::read);
         return state;
+    }
+
+    /** Applies an entry that changes nothing but the rules. */
+    public static void switchToTodaysRules(ReplicatedState state) {
+        byte[] tick = StateRequest.of(new Command.Tick()).encode();
+        state.apply(ReplicatedState.batch(EntryKinds.USUAL, state.epoch(), state.nowMillis(), List.of(tick)));
     }
 
     public static Answer.Code code(Answer answer) {

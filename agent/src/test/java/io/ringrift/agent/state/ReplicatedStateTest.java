@@ -10,6 +10,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
 import io.ringrift.agent.state.model.StateRequest;
@@ -217,9 +218,10 @@ class ReplicatedStateTest {
         replica.epoch = 5;
         replica.state.apply(ReplicatedState.begin(5, "n2"));
 
+        int version = Formats.NEWEST_IN_HEAP;
         int half = backup.length / 2;
-        replica.ask(new Command.Restore(1, 0, false, Arrays.copyOf(backup, half)));
-        replica.ask(new Command.Restore(1, 1, true, Arrays.copyOfRange(backup, half, backup.length)));
+        replica.ask(new Command.RestoreVersioned(version, 1, 0, false, Arrays.copyOf(backup, half)));
+        replica.ask(new Command.RestoreVersioned(version, 1, 1, true, Arrays.copyOfRange(backup, half, backup.length)));
 
         assertThat(((Answer.Value) replica.ask(new Command.GetKey("k"))).value().value())
                 .isEqualTo(json("1"));

@@ -155,7 +155,7 @@ class ResumptionTest {
         lead(23);
 
         ReplicatedState restarted = Replica.restored(replica.snapshot());
-        assertThat(restarted.appliedKind()).isEqualTo(EntryKinds.SWEEPS);
+        assertThat(restarted.appliedKind()).isEqualTo(EntryKinds.USUAL);
         assertThat(RuleUpdates.next(restarted, Retention.DEFAULT, Duration.ofHours(1)))
                 .isEmpty();
         assertThat(queue.has("done0")).isTrue();

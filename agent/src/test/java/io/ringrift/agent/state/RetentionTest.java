@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Disposition;
@@ -133,7 +134,7 @@ class RetentionTest {
 
     @Test
     void workFromBeforeTheUpgradeIsInTheFeedAndSurvivesADowngrade() throws IOException {
-        Replica old = new Replica();
+        Replica old = new Replica().writing(EntryKinds.FIRST);
         old.add("a", "t");
         old.ask(new Command.CompleteWork(old.start("w").id(), "w", json("7")));
         byte[] before = Replica.snapshot(old.state);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.io.IOException;
@@ -88,6 +89,7 @@ class RetryTest {
 
     @Test
     void otherResultsMakeRoomFirstAndKeptOnesCannotGrowWithoutBound() {
+        replica.writing(EntryKinds.FIRST);
         String large = "1".repeat(1 << 20);
         replica.add("first", "t");
         complete(large);

@@ -59,6 +59,7 @@ class RoomTest {
 
     @Test
     void theOldestFinishedWorkAndJobsMakeRoom() {
+        replica.writing(EntryKinds.FIRST);
         replica.ask(new Command.AssignJob("job", "n1", json("{}")));
         replica.ask(new Command.EndJob("job", Optional.empty(), false, large(9_000)));
         for (int i = 0; i < 3_000; i++) {
@@ -169,7 +170,7 @@ class RoomTest {
     @Test
     @Tag("long")
     void aKeyWithEveryStepOfADayIsRefusedNothingAndTakesNoMoreMemory() throws IOException {
-        replica.usualKind = EntryKinds.SAFE_RESULTS;
+        replica.writing(EntryKinds.SAFE_RESULTS);
         long half = 0;
         for (int i = 0; i < PIECES; i++) {
             replica.now += 86;

@@ -21,6 +21,7 @@ import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.QueueCommands.Scope;
+import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.SweepLimits;
@@ -65,6 +66,7 @@ class SweepRecordTest {
 
     @Test
     void aSnapshotOrBackupWithAnUnknownFieldIsRefused() throws IOException {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         queue.ask(submit("s", 1, 1, 0, false).withDigest("digest"));
         byte[] snapshot = replica.snapshot();
         // Field 6 becomes field 99. Its key takes another byte, and the rows are read before the checksum.
@@ -146,6 +148,7 @@ class SweepRecordTest {
     @Test
     void theOldestRecordWithoutPinnedItemsMakesRoom() {
         SweepLimits two = new SweepLimits(20, 75, 50, 33, 1, 1, 1, 2, 1);
+        queue.ask(new RoomCommands.Limit(0, 1 << 20, 2));
         queue.ask(submit("a", 1, 1, 0, false).withLimits(two));
         queue.ask(submit("b", 1, 1, 0, false).withLimits(two));
         assertThat(refusal(submit("c", 1, 1, 0, false).withLimits(two))).contains("2 sweeps have unfinished items");
@@ -166,6 +169,7 @@ class SweepRecordTest {
 
     @Test
     void aRefusalNamesTheSweepThatHoldsTheRoomAndItsCommandWorks() {
+        replica.writing(EntryKinds.SWEEPS);
         queue.ask(submit("big", 1, 100, 0, true));
         completeAll(270_000);
         SweepCommands.Submit other = submit("other", 1, 8, 900_000, true);
@@ -177,6 +181,7 @@ class SweepRecordTest {
 
     @Test
     void itemsOfAnEarlierReleaseAreAdoptedAndSurviveTheWayBack() throws IOException {
+        replica.writing(EntryKinds.SWEEPS);
         queue.ask(new Command.AddWork(
                 List.of(new Command.NewWork(Optional.of("s-1"), TYPE, SweepReplica.document(0), 50, 3, 1_000))));
         queue.ask(submit("s", 1, 2, 0, true));
@@ -207,7 +212,7 @@ class SweepRecordTest {
         assertThat(Replica.snapshot(Replica.restored(replica.snapshot()))).isEqualTo(replica.snapshot());
 
         Replica other = new Replica();
-        assertThat(other.restore(Replica.plan(Replica.backup(replica.state)))).isInstanceOf(Answer.Done.class);
+        assertThat(other.restore(Replica.backup(replica.state))).isInstanceOf(Answer.Done.class);
 
         assertThat(RecordedSweeps.progress(other, "s")).isEqualTo(progress("s"));
         assertThat(((Answer.Value) other.ask(new Command.GetKey("k"))).value().version())

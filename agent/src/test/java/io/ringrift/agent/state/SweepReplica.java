@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** An upgraded state, with the steps that tests of sweeps share. */
+/** A state and its leader, with the steps that tests of sweeps share. */
 final class SweepReplica {
     static final long HOUR = 3_600_000;
 
@@ -30,17 +30,6 @@ final class SweepReplica {
 
     /** Gets every later command too. */
     Optional<Replica> copy = Optional.empty();
-
-    SweepReplica() {
-        ask(new QueueCommands.Upgrade());
-    }
-
-    /** A state under the rules that never drop a held result. */
-    static SweepReplica keepingResults() {
-        SweepReplica queue = new SweepReplica();
-        queue.bulk(Action.AWAIT, List.of("none"));
-        return queue;
-    }
 
     static NewWork work(String id, String type) {
         return work(id, type, 0);
@@ -64,9 +53,9 @@ final class SweepReplica {
     Answer ask(Command command) {
         copy.ifPresent(other -> {
             other.now = replica.now;
-            other.ask(command);
+            other.askAndPlanRoom(command);
         });
-        return replica.ask(command);
+        return replica.askAndPlanRoom(command);
     }
 
     WorkItem get(String id) {

@@ -20,9 +20,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -44,7 +44,6 @@ class SweepRoomProperties {
                 cluster.work();
             }
             cluster.report();
-            assertThat(cluster.running).as("slots of a submitter that has gone").isEmpty();
             cluster.requireRoomForOthers();
         }
         cluster.run("last", ITEMS);
@@ -96,10 +95,13 @@ class SweepRoomProperties {
                     }
                 }
                 work();
-                replica.state.work().items().stream()
-                        .filter(item ->
-                                item.sweep().equals(name) && item.status().isFinished())
-                        .forEach(item -> seen.add(item.number()));
+                LongStream.rangeClosed(next, ITEMS)
+                        .filter(number -> replica.state
+                                .work()
+                                .find(name + "-" + number)
+                                .filter(item -> item.status().isFinished())
+                                .isPresent())
+                        .forEach(seen::add);
                 for (; seen.contains(next) && next <= wanted; next++) {
                     queue.bulk(Action.ACKNOWLEDGE, List.of(name + "-" + next));
                 }
@@ -115,16 +117,18 @@ class SweepRoomProperties {
         }
 
         void report() {
-            running.removeIf(item -> {
-                queue.ask(new Command.HeartbeatWork(item.id(), "w", OptionalInt.empty(), Optional.empty()));
-                return !(queue.complete(item, weights.get(item.sweep())[1]) instanceof Answer.Refusal);
-            });
+            for (WorkItem item : running) {
+                assertThat(queue.complete(item, weights.get(item.sweep())[1])).isInstanceOf(Answer.Work.class);
+            }
+            running.clear();
         }
 
         void requireRoomForOthers() {
             Command.NewWork large = new Command.NewWork(
                     Optional.of("plain"), "other", SweepReplica.document((int) (LIMIT / 16)), 50, 1, 1_000);
             assertThat(queue.ask(new Command.AddWork(List.of(large)))).isInstanceOf(Answer.Added.class);
+            assertThat(queue.complete(queue.start("w", "other").orElseThrow(), 0))
+                    .isInstanceOf(Answer.Work.class);
             queue.ask(new Command.DeleteWork("plain"));
         }
 

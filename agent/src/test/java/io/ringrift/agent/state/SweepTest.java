@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueAnswers.Rejection;
@@ -100,7 +101,7 @@ class SweepTest {
         byte[] backup = Replica.backup(replica.state);
         EndCursor cursor = queue.ended("", EndCursor.NOW, 1).cursor();
 
-        assertThat(replica.restore(Replica.plan(backup))).isEqualTo(new Answer.Done());
+        assertThat(replica.restore(backup)).isEqualTo(new Answer.Done());
 
         QueueAnswers.Ended page = queue.ended("", cursor, 1);
         assertThat(page.missed()).isTrue();
@@ -118,7 +119,7 @@ class SweepTest {
             queue.complete(item.get(), 270_000);
             done++;
         }
-        assertThat(done).isBetween(20, 40);
+        assertThat(done).as("four fifths of the room").isBetween(70, 80);
         assertThat(queue.obstacles("a-99")).containsExactly(Obstacle.UNCOLLECTED);
         assertThat(replica.state.hasPendingWork(Set.of())).isFalse();
         assertThat(replica.state.work().types.all(replica.now).getFirst().claimable())
@@ -129,7 +130,9 @@ class SweepTest {
         queue.run("flood-", 40, 1_000_000);
         assertThat(queue.has("a-0")).isTrue();
         replica.pass(3_600);
-        assertThat(replica.state.work().pending(Set.of("a-"))).isGreaterThan(60);
+        queue.ask(new Command.Tick());
+        assertThat(queue.obstacles("a-99")).doesNotContain(Obstacle.UNCOLLECTED);
+        assertThat(replica.state.work().pending(Set.of("a-"))).isGreaterThanOrEqualTo(100 - done);
     }
 
     @Test
@@ -144,6 +147,7 @@ class SweepTest {
 
     @Test
     void aReportThatFindsNoSpaceCanBeRepeatedUnderItsKey() {
+        replica.writing(EntryKinds.SWEEPS);
         queue.add("a-", 0, 40, HOUR);
         List<WorkItem> running = IntStream.range(0, 40)
                 .mapToObj(i -> queue.start("w", "a-").orElseThrow())
@@ -159,6 +163,7 @@ class SweepTest {
 
     @Test
     void workersThatWaitForSpaceDoNotBlockTheItemThatTheSubmitterWaitsFor() {
+        replica.writing(EntryKinds.SWEEPS);
         queue.add("a-", 0, 40, HOUR);
         List<WorkItem> running = IntStream.range(0, 40)
                 .mapToObj(i -> queue.start("w", "a-").orElseThrow())

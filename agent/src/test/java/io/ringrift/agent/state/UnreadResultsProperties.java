@@ -6,7 +6,6 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands.Action;
-import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.ByteArrayInputStream;
@@ -23,55 +22,45 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Late readers get every result of work that is several times the state's size, whatever else was left behind. */
+/** Late readers get every result of work that is larger than its room, whatever else was left behind. */
 class UnreadResultsProperties {
     private static final long LIMIT = Budget.MAX_BYTES / 16;
     private static final int LARGEST = (1 << 20) / 16;
     private static final int ITEMS = 120;
 
     private enum Style {
-        SINGLE,
+        HELD_SINGLE,
         SWEEP,
         EXPLICIT_SWEEP
     }
 
     @Property(tries = 40)
-    void everyResultArrivesWithinTheMemoryAndASnapshotChangesNothing(@ForAll long seed) throws IOException {
+    void everyResultArrivesWithinItsRoomAndASnapshotChangesNothing(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         Cluster cluster = new Cluster(random);
         for (int abandoned = random.nextInt(3); abandoned > 0; abandoned--) {
             cluster.submit("gone" + abandoned);
         }
         List<String> ids = cluster.submit("wanted");
-        boolean inOrder = random.nextBoolean();
-        if (!inOrder) {
-            Collections.shuffle(ids, random);
-        }
         cluster.slow = ids.getFirst();
         for (int round = random.nextInt(60); round > 0; round--) {
             cluster.work();
         }
         cluster.beginCopy();
 
-        for (String id : ids) {
-            assertThat(cluster.await(id, inOrder).outcome()).hasSize(cluster.sizes.get(id) + 2);
-            cluster.queue.bulk(Action.ACKNOWLEDGE, List.of(id));
-        }
+        cluster.collect(ids, random.nextBoolean());
 
         assertThat(cluster.queue.copy.orElseThrow().snapshot()).isEqualTo(cluster.queue.replica.snapshot());
     }
 
     private static final class Cluster {
-        private final SweepReplica queue = SweepReplica.keepingResults();
+        private final SweepReplica queue = new SweepReplica();
         private final List<WorkItem> running = new ArrayList<>();
         private final Map<String, Integer> sizes = new HashMap<>();
         private final Random random;
         private final int slots;
         private String slow = "";
         private int rounds;
-
-        /** Whether the latest submission has an explicit hold, whose collector sends heartbeats. */
-        private boolean isExplicit;
 
         Cluster(Random random) {
             this.random = random;
@@ -81,15 +70,14 @@ class UnreadResultsProperties {
 
         List<String> submit(String name) {
             Style style = List.of(Style.values()).get(random.nextInt(Style.values().length));
-            isExplicit = style == Style.EXPLICIT_SWEEP;
             List<String> ids = new ArrayList<>();
             for (int number = 1; number <= ITEMS; number++) {
                 String id = name + "-" + number;
-                Command.NewWork work = UnreadResultsTest.heldByDefault(id, name, random.nextInt(2), List.of());
+                Command.NewWork work = SweepReplica.work(id, name, 72 * SweepReplica.HOUR);
                 SweepCommands.Submit sweep =
                         RecordedSweeps.submit(name, number, number, 0, true).withReading(false);
                 Command command = switch (style) {
-                    case SINGLE -> new Command.AddWork(List.of(work));
+                    case HELD_SINGLE -> new Command.AddWork(List.of(work));
                     case SWEEP -> sweep.withTemplate(UnreadResultsTest.heldByDefault("", name, 1, List.of()));
                     case EXPLICIT_SWEEP -> sweep;
                 };
@@ -106,19 +94,26 @@ class UnreadResultsProperties {
             queue.copy = Optional.of(copy);
         }
 
-        /** A reader in order needs to tell nobody what it waits for, unless others have taken the room. */
-        WorkItem await(String id, boolean inOrder) {
-            for (int round = 0; !queue.get(id).status().isFinished(); round++) {
-                assertThat(round).as("rounds of waiting for %s", id).isLessThan(300);
-                if (!inOrder || sizes.size() > ITEMS) {
-                    queue.bulk(Action.AWAIT, List.of(id));
-                }
-                if (isExplicit) {
-                    queue.ask(new SweepCommands.Heartbeat("wanted", Scope.ALL));
-                }
+        /** A reader takes the results in their order, or as they come. */
+        void collect(List<String> ids, boolean inOrder) {
+            List<String> missing = new ArrayList<>(ids);
+            for (int idle = 0; !missing.isEmpty(); idle++) {
+                assertThat(idle).as("rounds of waiting for %s", missing).isLessThan(300);
                 work();
+                List<String> ready = inOrder
+                        ? missing.stream().takeWhile(this::isFinished).toList()
+                        : missing.stream().filter(this::isFinished).toList();
+                for (String id : ready) {
+                    assertThat(queue.get(id).outcome()).hasSize(sizes.get(id) + 2);
+                    queue.bulk(Action.ACKNOWLEDGE, List.of(id));
+                    missing.remove(id);
+                    idle = 0;
+                }
             }
-            return queue.get(id);
+        }
+
+        private boolean isFinished(String id) {
+            return queue.replica.state.work().find(id).orElseThrow().status().isFinished();
         }
 
         void work() {
@@ -132,10 +127,20 @@ class UnreadResultsProperties {
                 claimed.items().forEach(item -> queue.ask(new Command.StartWork(item.id(), "w")));
                 running.addAll(claimed.items());
             }
-            assertThat(queue.replica.state.bytes()).isLessThan(LIMIT + LIMIT / 4);
+            assertThat(queue.replica.state.bytes()).isLessThan(LIMIT);
+            // Jobs that are running when their group begins to wait still report.
+            assertThat(queue.replica
+                            .state
+                            .work()
+                            .archived()
+                            .index()
+                            .pinned
+                            .all()
+                            .values())
+                    .allMatch(group -> group.usage().bytes() < LIMIT + (long) slots * LARGEST);
         }
 
-        /** Every item has a single attempt, so a return that costs one fails it. */
+        /** The first item is the slowest, and some are interrupted. */
         private boolean isOver(WorkItem item) {
             queue.ask(new Command.HeartbeatWork(item.id(), "w", OptionalInt.empty(), Optional.empty()));
             if (item.id().equals(slow) && rounds < 80) {
@@ -145,8 +150,8 @@ class UnreadResultsProperties {
                 queue.ask(new Command.InterruptWork(item.id(), "w", item.attempt(), Optional.empty()));
                 return true;
             }
-            return !(queue.complete(item, sizes.get(item.id())) instanceof Answer.Refusal refusal
-                    && refusal.code() == Answer.Code.LIMIT_EXCEEDED);
+            assertThat(queue.complete(item, sizes.get(item.id()))).isInstanceOf(Answer.Work.class);
+            return true;
         }
     }
 }

@@ -7,6 +7,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.WorkItem;
@@ -20,12 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A result that somebody will read is refused before it is recorded, and never dropped afterwards. */
+/**
+ * A result that somebody will read is never dropped. Entries of kind 12 also hold single results by default, and refuse
+ * one that has no room; {@link FinishedWorkTest} has the rules that replaced those.
+ */
 class UnreadResultsTest {
     private static final String TYPE = RecordedSweeps.TYPE;
     private static final int LARGE = 500_000;
 
-    private final SweepReplica queue = SweepReplica.keepingResults();
+    private final SweepReplica queue = new SweepReplica();
     private final Replica replica = queue.replica;
 
     static NewWork heldByDefault(String id, String type, int priority, List<String> inputs) {
@@ -60,6 +64,7 @@ class UnreadResultsTest {
 
     @Test
     void unreadResultsHoldBackTheirTypeUntilTheyAreRead() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         List<String> ids = submit("a", 100);
         runUntilWithheld(LARGE);
         queue.run("flood", 100, LARGE);
@@ -73,6 +78,7 @@ class UnreadResultsTest {
 
     @Test
     void aSweepsResultWaitsAtItsWorkerAlsoWithoutACollector() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         queue.ask(RecordedSweeps.submit("s", 1, 50, 0, true).withReading(false));
 
         List<WorkItem> waiting = refusedOf(start(50));
@@ -85,6 +91,7 @@ class UnreadResultsTest {
 
     @Test
     void aWaitingResultGivesUpItsWorkerOnlyForOtherWorkAndAtNoCost() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         submit("a", 40);
         WorkItem waiting = refusedOf(start(40)).getFirst();
         replica.pass(30);
@@ -99,6 +106,7 @@ class UnreadResultsTest {
 
     @Test
     void aWaitingResultWhoseClaimExpiresCostsNoAttempt() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         submit("a", 40);
         WorkItem waiting = refusedOf(start(40)).getFirst();
 
@@ -109,6 +117,7 @@ class UnreadResultsTest {
 
     @Test
     void anAwaitedItemRunsAlthoughItsTypeIsBehindUntilNobodyAsksAnyMore() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         submit("a", 100);
         runUntilWithheld(LARGE);
 
@@ -122,6 +131,7 @@ class UnreadResultsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anInputWithoutRoomFailsItsDependantAndNoInputIsDropped(boolean held) {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         List<String> inputs = IntStream.range(0, 64).mapToObj(i -> TYPE + i).toList();
         if (held) {
             submit(TYPE, 64);
@@ -180,6 +190,7 @@ class UnreadResultsTest {
 
     @Test
     void aRetriedItemIsHeldAgainUntilItsTimeIsOver() {
+        replica.writing(EntryKinds.SAFE_RESULTS);
         submit("a", 1);
         queue.fail(start(1).getFirst(), Replica.NOTHING, false);
         queue.ask(new Command.RetryWork("a0"));

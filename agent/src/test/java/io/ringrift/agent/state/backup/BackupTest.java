@@ -10,6 +10,8 @@ import io.ringrift.agent.state.codec.Pieces;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.tables.Tables;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +22,8 @@ import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is no backup changes nothing. */
 @Tag("slow")
@@ -46,8 +50,10 @@ class BackupTest {
     }
 
     /** What compresses badly makes a backup that the first version's command does not take. */
-    @Test
-    void everyStateThatWasAcceptedCanBeBackedUpAndRestored() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {EntryKinds.FIRST, EntryKinds.USUAL})
+    void everyStateThatWasAcceptedCanBeBackedUpAndRestored(int kind) throws IOException {
+        replica.writing(kind);
         Random random = new Random(1);
         int keys = 0;
         while (put("k" + keys, noise(random)) instanceof Answer.Version) {
@@ -55,7 +61,8 @@ class BackupTest {
         }
         byte[] backup = Replica.backup(replica.state);
         assertThat(backup.length).isGreaterThan(16 << 20);
-        assertThat(Replica.plan(backup).next(1, 0)).isInstanceOf(Command.RestoreLarge.class);
+        assertThat(Replica.plan(backup).next(1, 0))
+                .isInstanceOf(kind == EntryKinds.FIRST ? Command.RestoreLarge.class : Command.RestoreVersioned.class);
         assertThat(needs(backup).isBeyondUsualLimit()).isFalse();
         long before = replica.state.bytes();
         replica.ask(new Command.DeleteKey("k0", OptionalLong.empty()));
@@ -81,6 +88,7 @@ class BackupTest {
     @Tag("long")
     @Test
     void asMuchAsTheVotersHaveMemoryForCanBeBackedUpAndRestored() throws IOException {
+        replica.writing(EntryKinds.FIRST);
         long limit = StateMemory.roomBytes(HEAP);
         assertThat(limit).isGreaterThan(Budget.MAX_BYTES);
         replica.ask(new Command.LimitState(limit));
@@ -100,7 +108,7 @@ class BackupTest {
         assertThat(needs(backup).isBeyondUsualLimit()).isTrue();
         assertThat(needs(backup).fits(limit)).isTrue();
 
-        Replica other = new Replica();
+        Replica other = new Replica().writing(EntryKinds.FIRST);
         assertThat(code(restoreAll(other, backup))).as("no room there").isEqualTo(Answer.Code.INVALID_REQUEST);
         assertThat(other.state.sizes()).containsEntry("keys", 0L);
         other.ask(new Command.LimitState(limit));
@@ -121,16 +129,17 @@ class BackupTest {
         put("long", noise(random));
         replica.ask(new Command.AcquireLock("l", "me", 60_000));
         byte[] backup = Replica.backup(replica.state);
-        byte[] wanted = backup(
-                StateImage.readBackup(Backup.unpack(Pieces.source(List.of(backup)), Long.MAX_VALUE), Backup.LARGE));
+        Backup.Limits limits = Backup.Limits.of(Budget.MAX_BYTES, Formats.NEWEST_IN_HEAP);
+        byte[] wanted =
+                backup(StateImage.readBackup(Backup.unpack(Pieces.source(List.of(backup)), Long.MAX_VALUE), limits));
 
         for (int most : new int[] {300, 5_000, 70_000, 200_000, backup.length}) {
             EarlyRestore early = new EarlyRestore();
             for (int from = 0, to; from < backup.length; from = to) {
                 to = Math.min(backup.length, from + 1 + random.nextInt(most));
-                early.add(Arrays.copyOfRange(backup, from, to), Backup.LARGE, Long.MAX_VALUE);
+                early.add(Arrays.copyOfRange(backup, from, to), limits, Long.MAX_VALUE);
             }
-            assertThat(early.end(Backup.LARGE)).isTrue();
+            assertThat(early.end(limits)).isTrue();
             assertThat(early.state())
                     .as("pieces of up to %d bytes", most)
                     .isPresent()
@@ -141,6 +150,7 @@ class BackupTest {
 
     @Test
     void aSmallBackupIsRestoredAsEveryVersionReadsIt() throws IOException {
+        replica.writing(EntryKinds.FIRST);
         put("a", "1");
         byte[] backup = Replica.backup(replica.state);
 

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.ReplicatedStateProperties;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -81,11 +82,11 @@ class RestorePlanTest {
 
     /** It fails if the copy takes a backup of a new format for damaged, or loses some of it. */
     @Property(tries = 60)
-    void theBackupOfAnyStateIsRestoredWhole(@ForAll long seed) throws IOException {
+    void theBackupOfAnyEarlierStateIsRestoredWhole(@ForAll long seed) throws IOException {
         ReplicatedState state = new ReplicatedState();
         ReplicatedStateProperties.entries(new Random(seed)).forEach(state::apply);
         RestorePlan plan = Replica.plan(Replica.backup(state));
-        Replica other = new Replica();
+        Replica other = new Replica().writing(EntryKinds.FIRST);
         other.now = state.nowMillis();
 
         assertThat(other.restore(plan)).isEqualTo(new Answer.Done());
@@ -93,6 +94,22 @@ class RestorePlanTest {
         assertThat(other.state.sizes()).isEqualTo(state.sizes());
         assertThat(plan.needs().heap()).isGreaterThanOrEqualTo(state.bytes());
         // Apart from the time that its claims get to report.
+        state.work().restored(state.nowMillis());
+        assertThat(encodedWork(other.state)).isEqualTo(encodedWork(state));
+    }
+
+    @Property(tries = 20)
+    void theBackupOfAnyStateWithFinishedWorkIsRestoredWhole(@ForAll long seed) throws IOException {
+        ReplicatedState state = new ReplicatedState();
+        ReplicatedStateProperties.entries(new Random(seed)).forEach(state::apply);
+        Replica.switchToTodaysRules(state);
+        Replica other = new Replica();
+        other.now = state.nowMillis();
+
+        assertThat(other.restore(Replica.backup(state))).isEqualTo(new Answer.Done());
+
+        assertThat(other.state.sizes()).isEqualTo(state.sizes());
+        assertThat(other.state.finished().bytes()).isEqualTo(state.finished().bytes());
         state.work().restored(state.nowMillis());
         assertThat(encodedWork(other.state)).isEqualTo(encodedWork(state));
     }
