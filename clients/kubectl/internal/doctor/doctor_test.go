@@ -107,8 +107,8 @@ func TestFindings(t *testing.T) {
 		{"an agent is silent", "agents", Trouble, "2 of 3 agents answer. it does not answer", func(f *Facts) {
 			f.Agents[1] = cluster.Agent{Member: "demo-1", Problem: "it does not answer"}
 		}},
-		{"an older agent", "versions", Warning, "demo-1 run 0.11.0", func(f *Facts) {
-			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "OlderAgents", Message: "The agents of demo-1 run 0.11.0."}}
+		{"an older agent", "versions", Warning, "demo-1 run 0.12.0", func(f *Facts) {
+			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "OlderAgents", Message: "The agents of demo-1 run 0.12.0."}}
 		}},
 		{"agents that are too old", "versions", Trouble, "the agent of 0.10.0", func(f *Facts) {
 			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "AgentsCurrent", Status: "False", Reason: "TooOld", Message: "Set the agent of 0.10.0 first."}}

@@ -3,6 +3,7 @@ package io.ringrift.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.client.NewWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,10 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A cluster of the last release at stage 4 gets this version's operator and agents, and goes back. Each pod takes writes
- * all along. It has no work, which would close the way back: see {@link FinishedWorkUpgradeIT}.
- */
+/** A cluster of the last release at stage 4 gets this version's operator and agents, and goes back. Each pod takes writes all along. */
 @OnKubernetes
 @Order(9)
 class RollingUpgradeIT {
@@ -26,7 +24,7 @@ class RollingUpgradeIT {
     private static RingRift ring;
     private static List<KeyWriter> writers = List.of();
     private static String releasedAgent;
-
+    private static String waitingItem;
     private static Map<String, String> lives;
     private static Map<String, Map<String, String>> secrets;
 
@@ -39,7 +37,10 @@ class RollingUpgradeIT {
                  rollout: {soak: 0s, verify: 1s, steps: ['100%']}}""");
         ring.walkTo(4);
         ring.awaitReadyWith(PODS);
-
+        Fleet.withClient(
+                ring,
+                client ->
+                        waitingItem = client.work().submit(NewWork.of("later")).id());
         releasedAgent = ring.status().path("agentImage").asText();
         lives = ring.lives();
         secrets = ring.secrets();
@@ -123,7 +124,9 @@ class RollingUpgradeIT {
             assertThat(Fleet.eventually("the keys").until(writer::lost, any -> true))
                     .isEmpty();
         }
-
+        Fleet.withClient(
+                ring,
+                client -> assertThat(client.work().get(waitingItem).status()).isEqualTo("pending"));
         System.out.printf(
                 "all %d keys are kept%n",
                 writers.stream().mapToInt(KeyWriter::acknowledged).sum());

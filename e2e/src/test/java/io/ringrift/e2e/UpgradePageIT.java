@@ -64,14 +64,11 @@ class UpgradePageIT {
         replaceAgents("new-agents", Release.image("agent"), first);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
-        // Only a cluster that has had no work can go back to the older agents.
-        adopted.setAgentImage(releasedAgent);
-        assertHealthy("old-agents");
-        assertThat(adopted.podsWith(releasedAgent)).isEqualTo(PODS);
-        Job second = startJob("second");
+        replaceAgents("old-agents", releasedAgent, startJob("second"));
+        Job third = startJob("third");
         replaceOperator("old-operator", release, Release::rollBack);
-        finish(second);
-        ShellWorker.assertEachRanOnce(jobs, "jobs-0", 2, PATIENCE);
+        finish(third);
+        ShellWorker.assertEachRanOnce(jobs, "jobs-0", 3, PATIENCE);
         assertThat(ownersFields(kubernetes)).isEqualTo(ownersFields);
 
         changeStagesUnderBothOperators(release);

@@ -34,30 +34,29 @@ class UpgradeIT {
             cluster.start();
             cluster.awaitRaft(voters);
 
-            // The way back is open until the last voter is upgraded.
-            List<AgentProcess> allButOne = voters.subList(0, 2);
-            fill(client, "by-the-release");
-            replace(cluster, allButOne, AgentProcess.jar());
-            fill(client, "by-this-one");
-            assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
-            // The release opens a snapshot of everything at this voter, and replays the log at the other.
-            ask(new StateClient(allButOne.getLast()), "POST", "/raft/snapshot", "")
-                    .expect(200);
-            replace(cluster, allButOne, released);
+            for (Path next : List.of(AgentProcess.jar(), released)) {
+                String name = next.equals(released) ? "by-this-one" : "by-the-release";
+                String leased = "{\"work_id\": \"" + name + "\", \"work_type\": \"t\", \"heartbeat_seconds\": 600}";
+                await().atMost(AgentCluster.PATIENCE)
+                        .until(() -> ask(client, "POST", "/work", leased).status() == 201);
+                fill(client, name);
+                String before = content(client);
+                if (next.equals(released)) {
+                    assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
+                    // The release opens a snapshot of everything at this voter, and replays the log at the others.
+                    ask(new StateClient(voters.getLast()), "POST", "/raft/snapshot", "")
+                            .expect(200);
+                }
+                for (AgentProcess voter : voters) {
+                    voter.stop();
+                    voter.use(next).start();
+                    awaitFollowing(cluster, voter);
+                    assertThat(content(client))
+                            .as("%s, after %s", name, voter.nodeId())
+                            .isEqualTo(before);
+                }
+            }
             restoreAmongOlderVoters(cluster, voters);
-
-            replace(cluster, voters.subList(1, 3), AgentProcess.jar());
-        }
-    }
-
-    private static void replace(AgentCluster cluster, List<AgentProcess> voters, Path jar) {
-        StateClient client = new StateClient(cluster.agents().getFirst());
-        String before = content(client);
-        for (AgentProcess voter : voters) {
-            voter.stop();
-            voter.use(jar).start();
-            awaitFollowing(cluster, voter);
-            assertThat(content(client)).as("%s with %s", voter.nodeId(), jar).isEqualTo(before);
         }
     }
 
@@ -83,9 +82,6 @@ class UpgradeIT {
 
     /** Keys, work, jobs and locks, some of them in a snapshot and some behind it. */
     private static void fill(StateClient client, String name) {
-        String leased = "{\"work_id\": \"" + name + "\", \"work_type\": \"t\", \"heartbeat_seconds\": 600}";
-        await().atMost(AgentCluster.PATIENCE)
-                .until(() -> ask(client, "POST", "/work", leased).status() == 201);
         for (int round = 0; round < ROUNDS; round++) {
             if (round == ROUNDS / 2) {
                 ask(client, "POST", "/raft/snapshot", "").expect(200);
@@ -97,11 +93,29 @@ class UpgradeIT {
             String id = name + "-" + round;
             ask(client, "POST", "/work", "{\"work_id\": \"" + id + "\", \"work_type\": \"t\"}")
                     .expect(201);
+            finishWork(client, id + "-done");
             ask(client, "PUT", "/jobs/" + id, "{\"node_id\": \"n-0\", \"image\": \"trainer:4\"}")
                     .expect(200);
             ask(client, "POST", "/locks/" + id + "/acquire", "{\"owner\": \"a\", \"ttl_seconds\": 3600}")
                     .expect(200);
         }
+    }
+
+    /** A snapshot puts its result into a file. */
+    private static void finishWork(StateClient client, String id) {
+        ask(
+                        client,
+                        "POST",
+                        "/work",
+                        JsonObject.of("work_id", id, "work_type", "done").encode())
+                .expect(201);
+        ask(client, "POST", "/work/claim", "{\"node_id\": \"w\", \"work_types\": [\"done\"]}")
+                .expect(200);
+        ask(client, "POST", "/work/" + id + "/start", "{\"node_id\": \"w\", \"attempt\": 1}")
+                .expect(200);
+        String report = JsonObject.of("node_id", "w", "attempt", 1, "result", id.repeat(200))
+                .encode();
+        ask(client, "POST", "/work/" + id + "/complete", report).expect(200);
     }
 
     /** As the documentation has it: again under the same key, as long as there is no leader. */
