@@ -4,7 +4,6 @@ import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.LostState;
 import io.ringrift.agent.election.Epochs;
 import io.ringrift.agent.membership.Directory;
-import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
@@ -13,6 +12,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.Streak;
 import io.ringrift.agent.raft.VoterStatus;
+import io.ringrift.agent.raft.group.DamagedCopy;
 import io.ringrift.agent.raft.group.DiskLoss;
 import io.ringrift.agent.raft.group.Exclusion;
 import io.ringrift.agent.raft.group.FormerVoter;
@@ -45,6 +45,7 @@ final class PeerChoice {
     private final StateLoss stateLoss = new StateLoss();
     private final LostGroupDetector lostGroupDetector = new LostGroupDetector();
     private final UnusedLog unusedLog = new UnusedLog();
+    private final DamagedCopy damagedCopy = new DamagedCopy();
     private final FormerVoter former;
     private final Optional<PeerDisk> remembered;
     private final boolean knowsRaft;
@@ -86,6 +87,11 @@ final class PeerChoice {
     /** Call this before {@link #settle}. */
     void observe(boolean modeIsBully, boolean raftLeads) {
         unusedLog.observe(modeIsBully, raftLeads);
+    }
+
+    /** Call this for each report of another member. */
+    void heard(String nodeId, Duration now) {
+        damagedCopy.heard(nodeId, now);
     }
 
     /** Why the peer that runs is not taken into the voters' group, in a sentence that says what to do. */
@@ -139,6 +145,7 @@ final class PeerChoice {
      * @param heard what each other member said last, to this run
      */
     void settle(AgentConfig.Raft config, RaftReport report, Map<String, VoterStatus> heard, Duration now) {
+        damagedCopy.look(report, now);
         if (!unusedLog.stopsPeer()) {
             choose(config, report, heard, now);
         }
@@ -200,7 +207,7 @@ final class PeerChoice {
         }
         long incarnation = config.recoveryGeneration() + 1;
         List<String> voters = others(config.voters());
-        if (report.damaged() && isHeldWithoutThis(disk, voters, heard)) {
+        if (damagedCopy.mayBeDeleted(disk, report, config.voters(), heard, now)) {
             outbox.complain(
                     "[Raft] The replicated state on this disk is damaged; it will be copied from the other voters");
             giveUp(disk.self());
@@ -262,17 +269,6 @@ final class PeerChoice {
         noLoss();
     }
 
-    /** Whether the others are a majority that holds the log: whatever was acknowledged is there. */
-    private static boolean isHeldWithoutThis(PeerDisk disk, List<String> others, Map<String, VoterStatus> heard) {
-        long holders = others.stream()
-                .map(nodeId -> heard.getOrDefault(nodeId, VoterStatus.NONE))
-                .filter(said -> said.holds() && said.incarnation() == disk.incarnation())
-                // A voter whose own log was deleted reports no room.
-                .filter(said -> said.room() != DiskUse.Room.NONE)
-                .count();
-        return holders > (others.size() + 1) / 2;
-    }
-
     /** The next report tells of a new peer. */
     private void giveUp(PeerId peer) {
         givenUp = Optional.of(peer);
@@ -321,7 +317,8 @@ final class PeerChoice {
         boolean runs = report.state() == RaftReport.State.RUNNING;
         boolean founds =
                 plan.filter(running -> running.founders().contains(disk.self())).isPresent();
-        if (!runs && !founds) {
+        // A damaged copy may still be repaired, so its own trouble must stay visible.
+        if (!runs && !founds && !report.damaged()) {
             return diskLoss.told(heard, others(config.voters()), now);
         }
         diskLoss.reset();

@@ -25,6 +25,7 @@ final class SimPeer {
     Optional<LogEnd> origin = Optional.empty();
     long term;
     boolean full;
+    boolean damaged;
     RaftLog log = RaftLog.EMPTY;
     // the process
     boolean opened;
@@ -96,6 +97,7 @@ final class SimPeer {
 
     void wipe() {
         self = Optional.empty();
+        damaged = false;
         found(0, List.of());
     }
 

@@ -76,6 +76,15 @@ final class SimRaft {
         return host(node).full;
     }
 
+    /** No snapshot of this stopped node can be read, so its peer does not start until the disk is replaced. */
+    void damage(Simulation.Node node) {
+        host(node).damaged = true;
+    }
+
+    boolean isDamaged(Simulation.Node node) {
+        return host(node).damaged;
+    }
+
     /** The disk is lost. */
     void wipe(Simulation.Node node) {
         peerLost |= host(node).self.isPresent();
@@ -252,7 +261,7 @@ final class SimRaft {
             }
             long run = host.run;
             simulation.input(host.node, millis(20, 500), () -> {
-                if (host.run == run && !host.full) {
+                if (host.run == run && !host.full && !host.damaged) {
                     host.runs = true;
                     host.times = RaftTimes.of(wanted.profile());
                     host.leases = new FormerLeases(host.times, simulation.nanos());
@@ -324,6 +333,10 @@ final class SimRaft {
 
     private RaftReport report(SimPeer host) {
         Optional<PeerDisk> disk = host.opened ? disk(host) : Optional.empty();
+        if (host.damaged && host.wanted) {
+            return RaftReport.without(disk, State.FAILED, Optional.of("the snapshot is damaged"))
+                    .withDamaged(true);
+        }
         if (!host.runs) {
             return RaftReport.without(disk, host.wanted ? State.STARTING : State.OFF, Optional.empty());
         }
