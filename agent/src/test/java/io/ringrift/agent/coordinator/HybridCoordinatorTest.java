@@ -263,7 +263,7 @@ class HybridCoordinatorTest {
     void withoutSwimHttpDecidesAndSaysSo() {
         config = config.modes(MembershipMode.HYBRID, ConsensusMode.BULLY);
         HybridCoordinator bare = new HybridCoordinator(
-                new Boot("0.12.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
+                new Boot("0.13.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
                 config.build(),
                 STATUS,
                 new SwimOff(),
@@ -350,7 +350,7 @@ class HybridCoordinatorTest {
 
     private HybridCoordinator core() {
         HybridCoordinator made = new HybridCoordinator(
-                new Boot("0.12.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
+                new Boot("0.13.0", 1, 100, Remembered.NOTHING, false, Optional.empty()),
                 config.build(),
                 STATUS,
                 swim,
