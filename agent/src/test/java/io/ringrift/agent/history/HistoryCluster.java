@@ -91,11 +91,11 @@ final class HistoryCluster implements AutoCloseable {
                 stage < 3 ? "bully" : stage == 3 ? "hybrid" : "raft");
     }
 
-    /** Draws a jar for each start. One voter keeps the first, because there is no way back once all voters were upgraded. */
+    /** Draws a jar for each start. */
     static Function<AgentProcess, Path> anyOf(List<Path> jars, SplittableRandom random) {
-        return agent -> {
+        return _ -> {
             synchronized (random) {
-                return jars.get(agent.nodeId().equals("n-0") ? 0 : random.nextInt(jars.size()));
+                return jars.get(random.nextInt(jars.size()));
             }
         };
     }
