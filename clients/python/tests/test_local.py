@@ -154,7 +154,9 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     pids = local.pids()
     assert len(pids) == 3
 
-    assert re.search(r"RolledBack: .*local-2", local.type("block local-2", "stage 1"))
+    assert re.search(r"RolledBack: .*local-2", local.type("block local-2", "stage 2"))
+    # Another stage is an edit of the spec, and the same stage again is a retry. Both start a new attempt.
+    assert re.search(r"RolledBack: .*local-2", local.type("stage 1"))
     assert "StageReached: Every agent runs stage 1" in local.type("unblock local-2", "stage 1")
 
     file = Path(local.printed(r"Spec +(.*) \(edit"))
@@ -185,6 +187,24 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     local.kill()
     all_end(*pids)
     until("the removal of the state", lambda: not file.parent.exists())
+
+
+@pytest.mark.long
+@pytest.mark.agents
+def test_the_walk_through_of_the_manual_can_be_typed(start) -> None:
+    page = (ROOT / "docs/start/local.md").read_text()
+    [block] = re.findall(r"(?ms)^## Try a roll-out$.*?^```\n(.*?)^```$", page)
+    *commands, last = block.splitlines()
+    local = start("--file", str(ROOT / "samples/demo.yaml"))
+
+    printed = "".join(local.type(command) for command in commands)
+    local.stdin.write(f"{last}\n".encode())
+
+    assert local.wait(60) == 0
+    leads = r"Measured: demo-\d leads after"
+    events = [leads, r"RolledBack: [^\n]*demo-4", "StageReached: Every agent runs stage 4", leads]
+    assert re.search(".*".join(events), printed, re.DOTALL)
+    assert "kubectl" not in printed
 
 
 @pytest.mark.long

@@ -34,7 +34,8 @@ final class ReleaseProgress {
                 .filter(pod -> members.contains(pod.getMetadata().getName()))
                 .anyMatch(pod -> !RolledOutCondition.isMadeFrom(digest, pod)
                         || observed.foreign().filter(set -> isBehind(pod, set)).isPresent());
-        if (outdated) {
+        // The local mode's processes have no template, and no edit replaces them.
+        if (outdated && !observed.model().local()) {
             return PodsState.OUTDATED;
         }
         return observed.seen().readyPods() < members.size() ? PodsState.STARTING : PodsState.SETTLED;

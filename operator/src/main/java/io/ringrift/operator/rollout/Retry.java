@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /** Orders the retry that an edit asks for. The edit may be the fix, so its pods come first, and then a new soak. Pure. */
 record Retry(RolloutRequest spec, PodsState pods) {
     static final String WAITING =
-            " is retried once all pods run the edited spec and are ready; promote skips this wait";
+            " is retried once all pods run the edited spec and are ready; to skip this wait, set the annotation ringrift.io/rollout to promote";
 
     /** Ends a failure or an abort. */
     RolloutState begin(RolloutState failed, Consumer<Transition> transitions) {
