@@ -567,31 +567,18 @@ func (e *examination) memory() {
 		e.findCause(0, "memory", "Agents ran out of memory and were killed in the last hour: "+strings.Join(killed, ", "), raiseAgentMemory)
 		return
 	}
-	var most, limit int64
-	var who string
-	for _, agent := range e.answered {
-		at := slices.IndexFunc(e.Snapshot.Pods, func(p cluster.Pod) bool { return p.Name == agent.Member })
-		if at < 0 || e.Snapshot.Pods[at].MemoryLimit == 0 {
-			continue
-		}
-		used, may := int64(agent.Metrics["ringrift_process_resident_memory_bytes"]), e.Snapshot.Pods[at].MemoryLimit
-		if used > 0 && (limit == 0 || float64(used)/float64(may) > float64(most)/float64(limit)) {
-			most, limit, who = used, may, agent.Member
-		}
-	}
-	if most == 0 {
+	// Resident memory is not judged. It includes mapped files, which fill what the limit leaves, and which the kernel can drop.
+	limited := slices.DeleteFunc(slices.Clone(e.Snapshot.Pods), func(pod cluster.Pod) bool { return pod.MemoryLimit == 0 })
+	if len(limited) == 0 {
 		return
 	}
-	words := fmt.Sprintf("The agent of %s uses %s of its %s limit", who, text.Bytes(most), text.Bytes(limit))
-	switch {
-	case most > limit/10*9:
-		// A risk only: the mapped files among it give way to what the agent needs, so it may even be more than the limit.
-		e.find(0, Warning, "memory", fmt.Sprintf("The agent of %s uses %s including mapped files, and its limit is %s", who, text.Bytes(most), text.Bytes(limit)), raiseAgentMemory)
-	case limit < enoughForRaft:
-		e.find(3, Warning, "memory", words+"; a voter in Raft may need "+text.Bytes(enoughForRaft), raiseAgentMemory)
-	default:
-		e.find(0, Good, "memory", words, "")
+	least := slices.MinFunc(limited, func(a, b cluster.Pod) int { return cmp.Compare(a.MemoryLimit, b.MemoryLimit) })
+	if least.MemoryLimit < enoughForRaft {
+		e.find(3, Warning, "memory", fmt.Sprintf("The agent of %s has a limit of %s; a voter in Raft may need %s",
+			least.Name, text.Bytes(least.MemoryLimit), text.Bytes(enoughForRaft)), raiseAgentMemory)
+		return
 	}
+	e.find(0, Good, "memory", "Each agent may use at least "+text.Bytes(least.MemoryLimit), "")
 }
 
 // Draw shows the findings as a tree.

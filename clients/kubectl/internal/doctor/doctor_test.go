@@ -32,7 +32,7 @@ func healthy(t *testing.T, stage int) Facts {
 		node := string(rune('a' + i))
 		facts.Snapshot.Pods = append(facts.Snapshot.Pods, cluster.Pod{Name: member, Node: node, Ready: true, MemoryLimit: 256 << 20})
 		facts.Nodes[node] = Node{Zone: "zone-" + node}
-		agent := cluster.Agent{Member: member, AskedAt: now, Metrics: map[string]float64{"ringrift_process_resident_memory_bytes": 80 << 20}}
+		agent := cluster.Agent{Member: member, AskedAt: now, Metrics: map[string]float64{}}
 		agent.Status.Version = "0.1.0"
 		agent.Status.ProtectReads = true
 		agent.Status.Time = now
@@ -52,6 +52,14 @@ func healthy(t *testing.T, stage int) Facts {
 	return facts
 }
 
+func TestMappedFilesThatFillTheLimitAreNoFinding(t *testing.T) {
+	facts := healthy(t, 4)
+	facts.Agents[1].Metrics["ringrift_process_resident_memory_bytes"] = 258 << 20
+	if got := Draw("demo", 4, Examine(facts), text.Screen{}); !strings.Contains(got, "✓ memory") || strings.Contains(got, raiseAgentMemory) {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestAHealthyClusterAtStageZero(t *testing.T) {
 	facts := healthy(t, 0)
 	got := Draw("demo", 0, Examine(facts), text.Screen{})
@@ -60,7 +68,7 @@ func TestAHealthyClusterAtStageZero(t *testing.T) {
 ├─ ✓ agents: 3 of 3 agents answer.
 ├─ ✓ clocks: The nodes' clocks are within a minute of each other.
 ├─ ✓ nodes: No node in use has memory, disk or PID pressure.
-├─ ✓ memory: The agent of demo-0 uses 80 MiB of its 256 MiB limit.
+├─ ✓ memory: Each agent may use at least 256 MiB.
 ├─ ? UDP 7947 (from stage 1 on): Not tested: SWIM is not running on demo-0, demo-1, demo-2.
 │  └─ Run kubectl ringrift doctor -n default demo --shadow to test it in shadow mode for a minute.
 ├─ ✓ voters (from stage 3 on): 3 voters on 3 nodes in 3 zones.
@@ -128,11 +136,7 @@ func TestFindings(t *testing.T) {
 		}},
 		{"no storage", "disks", Warning, "no keys, work or locks may be added", func(f *Facts) { f.Snapshot.Resource.Spec.Storage = nil }},
 		{"small storage", "disks", Warning, "100Mi may be too small", func(f *Facts) { f.Snapshot.Resource.Spec.Storage.Size = "100Mi" }},
-		{"memory", "memory", Warning, "demo-1 uses 240 MiB including mapped files, and its limit is 256 MiB", func(f *Facts) {
-			f.Agents[1].Metrics["ringrift_process_resident_memory_bytes"] = 240 << 20
-		}},
-		{"a limit of its own", "memory", Warning, "demo-1 uses 80 MiB including mapped files, and its limit is 78 MiB", func(f *Facts) {
-			f.Agents[0].Metrics["ringrift_process_resident_memory_bytes"] = 140 << 20
+		{"a limit of its own", "memory", Warning, "demo-1 has a limit of 78 MiB", func(f *Facts) {
 			f.Snapshot.Pods[1].MemoryLimit = 78 << 20
 		}},
 		{"killed for its memory", "memory", Trouble, "were killed in the last hour: demo-1 (256 MiB)", func(f *Facts) {
