@@ -113,7 +113,7 @@ func (a *app) restore() *cobra.Command {
 			}
 			defer agent.Close()
 			if !yes {
-				if err := a.confirm(r, path); err != nil {
+				if err := a.confirm(server, r, path); err != nil {
 					return err
 				}
 			}
@@ -202,18 +202,22 @@ func (f *backupFile) close() {
 	}
 }
 
-func (a *app) confirm(r *cluster.Resource, path string) error {
+func (a *app) confirm(server *kube.Server, r *cluster.Resource, path string) error {
 	effect := fmt.Sprintf("This replaces all keys, work, jobs and locks of %s. To save them first, run: %s", r.Name, r.BackupCommand(time.Now()))
-	return a.confirmByName(r, effect, path != "-")
+	return a.confirmByName(server, r, []string{effect}, path != "-")
 }
 
 // confirmByName has the cluster's name typed. The input is not free if it carries data.
-func (a *app) confirmByName(r *cluster.Resource, effect string, inputIsFree bool) error {
+func (a *app) confirmByName(server *kube.Server, r *cluster.Resource, effects []string, inputIsFree bool) error {
+	a.note("This acts on %s in %s.", r.Name, server.Place())
+	for _, effect := range effects {
+		a.note("%s", effect)
+	}
 	file, ok := a.in.(*os.File)
 	if !inputIsFree || !ok || !term.IsTerminal(int(file.Fd())) {
-		return problem.New(problem.Usage, "%s Cannot prompt without a terminal: pass --yes to confirm.", effect)
+		return problem.New(problem.Usage, "Cannot prompt without a terminal: pass --yes to confirm.")
 	}
-	fmt.Fprintf(a.err, "%s\nType the cluster's name to confirm: ", effect)
+	fmt.Fprint(a.err, "Type the cluster's name to confirm: ")
 	var typed string
 	_, err := fmt.Fscanln(file, &typed)
 	if err != nil && !errors.Is(err, io.EOF) && err.Error() != "unexpected newline" {

@@ -100,7 +100,7 @@ func (d *drillRun) run(ctx context.Context, server *kube.Server, r *cluster.Reso
 		return problem.New(problem.Attention, "No drill was started. %s", strings.Join(preview.Obstacles, " "))
 	}
 	if !d.yes {
-		if err := d.confirmByName(r, strings.Join(preview.Effects, "\n"), true); err != nil {
+		if err := d.confirmByName(server, r, preview.Effects, true); err != nil {
 			return err
 		}
 	}

@@ -47,6 +47,7 @@ func TestDrills(t *testing.T) {
 		{"failover demo --yes", "", failed, 8, "It failed: UDP.", "failover uid=u1"},
 		{"failover demo --yes", "", `{"request": "REQUEST", "refusal": "Too few."}`, 3, "Too few.", "failover uid=u1"},
 		{"rollback demo", "", passed, 2, "pass --yes to confirm", ""},
+		{"rollback demo", "", passed, 2, "This acts on demo in namespace prod of context here (http://127.0.0.1:", ""},
 		{"rollback demo --dry-run", "", passed, 0, "from stage 2 to stage 1 and back", ""},
 		{"rollback demo --dry-run", degraded, passed, 3, "Blocker: demo-1 failed.", ""},
 		{"rollback demo --yes", degraded, passed, 3, "No drill was started. demo-1 failed.", ""},

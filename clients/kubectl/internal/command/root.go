@@ -2,6 +2,7 @@
 package command
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -20,6 +21,7 @@ import (
 	"golang.org/x/term"
 	"k8s.io/apimachinery/pkg/api/validation"
 
+	"ringrift.io/kubectl-ringrift/internal/advice"
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 	"ringrift.io/kubectl-ringrift/internal/kube"
 	"ringrift.io/kubectl-ringrift/internal/problem"
@@ -30,6 +32,7 @@ import (
 type app struct {
 	version string
 	flags   *kube.Flags
+	target  advice.Target
 	in      io.Reader
 	out     io.Writer
 	err     io.Writer
@@ -65,7 +68,7 @@ func Run(version string, arguments []string, in io.Reader, out, errs io.Writer) 
 		known = problem.New(problem.Usage, "%s. Run kubectl ringrift --help for usage.", strings.TrimSuffix(firstLine(err.Error()), "."))
 	}
 	if known.Words != "" {
-		fmt.Fprintln(errs, text.Visible(known.Words))
+		fmt.Fprintln(errs, a.printable(known.Words))
 	}
 	return known.Code
 }
@@ -90,6 +93,7 @@ Exit codes:
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl ringrift"},
 	}
 	a.flags = kube.AddFlags(root.PersistentFlags())
+	root.PersistentPreRun = func(*cobra.Command, []string) { a.target = a.flags.Target() }
 	root.AddCommand(
 		a.status(), a.why(), a.stage(), a.drill(),
 		a.pause(), a.resume(), a.promote(), a.abort(), a.transfer(), a.cordon(), a.uncordon(),
@@ -169,28 +173,33 @@ func clusterName(word string) (string, error) {
 	return word, nil
 }
 
+// printable returns the words as they are shown: safe for a terminal, and with advice for the Kubernetes that was asked.
+func (a *app) printable(words string) string {
+	return text.Visible(a.target.Apply(words))
+}
+
 // say prints a sentence.
 func (a *app) say(format string, values ...any) {
-	fmt.Fprintln(a.out, text.Visible(fmt.Sprintf(format, values...)))
+	fmt.Fprintln(a.out, a.printable(fmt.Sprintf(format, values...)))
 }
 
 // note prints a remark that is no result.
 func (a *app) note(format string, values ...any) {
-	fmt.Fprintln(a.err, text.Visible(fmt.Sprintf(format, values...)))
+	fmt.Fprintln(a.err, a.printable(fmt.Sprintf(format, values...)))
 }
 
 // screen is the terminal, or paper without end where there is none.
 func (a *app) screen() text.Screen {
 	file, ok := a.out.(*os.File)
 	if !ok || !term.IsTerminal(int(file.Fd())) {
-		return text.Screen{}
+		return text.Screen{Rewrite: a.target.Apply}
 	}
 	width, height, err := term.GetSize(int(file.Fd()))
 	if err != nil || width <= 0 || height <= 0 {
 		width, height = 80, 24 // Some terminals do not know their size.
 	}
 	colour := os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
-	return text.Screen{Width: width, Height: height, Colour: colour}
+	return text.Screen{Width: width, Height: height, Colour: colour, Rewrite: a.target.Apply}
 }
 
 // output is the value of -o.
@@ -214,10 +223,15 @@ func addOutput(command *cobra.Command) *output {
 }
 
 func (a *app) json(document any) error {
-	encoder := json.NewEncoder(a.out)
+	var encoded bytes.Buffer
+	encoder := json.NewEncoder(&encoded)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
-	return failed(encoder.Encode(document))
+	if err := encoder.Encode(document); err != nil {
+		return failed(err)
+	}
+	_, err := a.out.Write(a.target.ApplyToJSON(encoded.Bytes()))
+	return failed(err)
 }
 
 func (a *app) versionCommand() *cobra.Command {

@@ -13,6 +13,7 @@ import (
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 	"ringrift.io/kubectl-ringrift/internal/problem"
+	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
 // explain puts an error of Kubernetes' client into words that name a way out. Problems stay as they are.
@@ -102,13 +103,5 @@ func (r right) subject() string {
 	if account, ok := strings.CutPrefix(r.user, "system:serviceaccount:"); ok {
 		return "--serviceaccount=" + account
 	}
-	return "--user=" + quote(r.user)
-}
-
-// quote makes one word for a shell.
-func quote(s string) string {
-	if regexp.MustCompile(`^[\w@%+=:,./-]+$`).MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return "--user=" + text.ShellWord(r.user)
 }

@@ -27,6 +27,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"ringrift.io/kubectl-ringrift/internal/advice"
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 	"ringrift.io/kubectl-ringrift/internal/problem"
 )
@@ -59,11 +60,12 @@ func core(resource string) schema.GroupVersionResource {
 type Flags struct {
 	rules     *clientcmd.ClientConfigLoadingRules
 	overrides clientcmd.ConfigOverrides
+	set       *pflag.FlagSet
 }
 
 // AddFlags takes the flags from the command line.
 func AddFlags(flags *pflag.FlagSet) *Flags {
-	f := &Flags{rules: clientcmd.NewDefaultClientConfigLoadingRules()}
+	f := &Flags{rules: clientcmd.NewDefaultClientConfigLoadingRules(), set: flags}
 	names := clientcmd.RecommendedConfigOverrideFlags("")
 	names.ClusterOverrideFlags.APIServer.ShortName = "s"
 	// kubectl has none of these.
@@ -75,6 +77,17 @@ func AddFlags(flags *pflag.FlagSet) *Flags {
 	return f
 }
 
+// Target has the flags that advice must repeat.
+func (f *Flags) Target() advice.Target {
+	given := advice.Target{}
+	for _, name := range advice.Flags {
+		if flag := f.set.Lookup(name); flag.Changed {
+			given[name] = flag.Value.String()
+		}
+	}
+	return given
+}
+
 // Server is an API server, and the namespace that is meant.
 type Server struct {
 	Namespace string
@@ -83,6 +96,14 @@ type Server struct {
 	http      *http.Client
 	dynamic   dynamic.Interface
 	core      rest.Interface
+}
+
+// Place says where a command acts. It names the server too, because flags can replace that of the context.
+func (s *Server) Place() string {
+	if s.context == "" {
+		return fmt.Sprintf("namespace %s at %s", s.Namespace, s.config.Host)
+	}
+	return fmt.Sprintf("namespace %s of context %s (%s)", s.Namespace, s.context, s.config.Host)
 }
 
 // Connect reads the KUBECONFIG; nothing is asked yet.
@@ -189,7 +210,7 @@ func (s *Server) noneOf(ctx context.Context, name string) error {
 	// Whoever may not look into other namespaces is told less.
 	everywhere, err := s.List(ctx, "")
 	if err != nil || len(everywhere) == 0 {
-		return problem.New(problem.NotFound, "%s Choose another namespace with -n, or create one: kubectl apply -f samples/demo.yaml", missing)
+		return problem.New(problem.NotFound, "%s Choose another namespace with -n, or create one: kubectl apply -n %s -f samples/demo.yaml", missing, s.Namespace)
 	}
 	var elsewhere []string
 	for i := range everywhere {

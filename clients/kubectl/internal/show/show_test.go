@@ -145,7 +145,7 @@ func TestWorkThatWaitsForRoomNeedsAttention(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := Snapshot{Resource: resource(t, resting), Now: now, WaitingForRoom: stats.WaitingForRoom()}
-	if got := Status(seen, text.Screen{}); !strings.Contains(got, "so work items wait: 7 of the type train. To see why") {
+	if got := Status(seen, text.Screen{}); !strings.Contains(got, "so work items wait: 7 of the type train. To see why: ringrift --url kube://default/big work") {
 		t.Errorf("got\n%s", got)
 	}
 }

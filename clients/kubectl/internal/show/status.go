@@ -108,7 +108,7 @@ func Summarize(seen Snapshot) Summary {
 	summary.OutsideWorkers = outside
 	summary.Pools, summary.OtherWorkers = pools(seen.Pools, otherWorkers(inside, summary.Members))
 	summary.Attention = append(summary.Attention, poolAttention(seen.Pools)...)
-	summary.Attention = append(summary.Attention, roomAttention(seen.WaitingForRoom)...)
+	summary.Attention = append(summary.Attention, roomAttention(r, seen.WaitingForRoom)...)
 	return summary
 }
 

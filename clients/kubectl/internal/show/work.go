@@ -106,7 +106,7 @@ func workerRows(workers []OtherWorker, most int, now time.Time) []text.Node {
 }
 
 // roomAttention counts work that waits for room as a risk only, because all other work runs.
-func roomAttention(waiting map[string]int) []Attention {
+func roomAttention(r *cluster.Resource, waiting map[string]int) []Attention {
 	if len(waiting) == 0 {
 		return nil
 	}
@@ -115,6 +115,6 @@ func roomAttention(waiting map[string]int) []Attention {
 		counts = append(counts, fmt.Sprintf("%d of the type %s", waiting[name], name))
 	}
 	message := "Held results fill their room, so work items wait: " + strings.Join(counts, ", ") +
-		". To see why: ringrift work list --status pending"
+		". To see why: ringrift --url kube://" + r.Namespace + "/" + r.Name + " work list --status pending"
 	return []Attention{{Risk: true, Type: "WorkWaitsForRoom", Reason: "Uncollected", Message: message}}
 }

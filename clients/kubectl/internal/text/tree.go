@@ -68,6 +68,8 @@ type Screen struct {
 	// Height in lines, for those who leave something out to fit. 0: there is no end.
 	Height int
 	Colour bool
+	// Rewrite changes each span before lines are broken; nil leaves them as they are.
+	Rewrite func(string) string
 }
 
 // Draw returns the trees as text, which ends in a line feed.
@@ -115,6 +117,9 @@ type cell struct {
 func (s Screen) wrap(spans []Span, width int) []string {
 	var cells []cell
 	for _, span := range spans {
+		if s.Rewrite != nil {
+			span.Text = s.Rewrite(span.Text)
+		}
 		for _, char := range Visible(span.Text) {
 			cells = append(cells, cell{char, span.Style})
 		}

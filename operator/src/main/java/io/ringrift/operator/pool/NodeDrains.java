@@ -111,7 +111,7 @@ public final class NodeDrains {
                                                 + " a pool with scaling, only a whole number in minAvailable"
                                                 + " works: use that, or delete it and set spec.work.holdDrains."
                                         : " selects pods of this pool in addition to the budget of"
-                                                + " spec.work.holdDrains, so kubectl drain fails at a busy pod"
+                                                + " spec.work.holdDrains, so a drain fails at a busy pod"
                                                 + " instead of waiting: remove one of the two.")));
     }
 }
