@@ -24,7 +24,7 @@ type Agent struct {
 	Swim []Member
 	// Reach says of each other voter whether its Raft port was found open; nil where the agent cannot tell.
 	Reach []Reach
-	// Metrics by name, those without labels.
+	// Metrics by name, summed over their labels.
 	Metrics map[string]float64
 	// AskedAt is this machine's time when the answer came.
 	AskedAt time.Time

@@ -136,6 +136,7 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 		if r.HasQueue() {
 			err = readWork(ctx, agent, &seen)
 			seen.WaitingForRoom = waitingForRoom(ctx, agent)
+			seen.Finished = finishedWork(ctx, server, r, pods)
 		}
 	}
 	if err != nil && r.HasQueue() {

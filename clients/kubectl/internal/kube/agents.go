@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -168,17 +169,23 @@ func Health(ctx context.Context, agent *Agent, answer *cluster.Agent) error {
 	if err := agent.Read(ctx, "/swim/members", &list); err != nil {
 		return err
 	}
-	metrics, err := agent.Get(ctx, "/metrics")
-	if err != nil {
+	if err := Metrics(ctx, agent, answer); err != nil {
 		return err
 	}
-	answer.Swim, answer.Metrics = list.Members, readMetrics(metrics)
+	answer.Swim = list.Members
 	var reach struct {
 		Voters []cluster.Reach `json:"voters"`
 	}
-	err = agent.Read(ctx, "/raft/reach", &reach)
+	err := agent.Read(ctx, "/raft/reach", &reach)
 	answer.Reach = reach.Voters
 	return whereKnown(err)
+}
+
+// Metrics asks for an agent's metrics.
+func Metrics(ctx context.Context, agent *Agent, answer *cluster.Agent) error {
+	metrics, err := agent.Get(ctx, "/metrics")
+	answer.Metrics = readMetrics(metrics)
+	return err
 }
 
 // whereKnown passes over that an agent knows nothing of what it was asked for.
@@ -246,13 +253,19 @@ func (a *Agent) followUp(ctx context.Context, question Question, answer *cluster
 	return question(ctx, a, answer)
 }
 
-// readMetrics reads the samples without labels.
+// sample is a line with a name, perhaps labels, and a value.
+var sample = regexp.MustCompile(`^(\w+)(?:\{.*\})? (\S+)$`)
+
+// readMetrics adds up the samples of each name.
 func readMetrics(document []byte) map[string]float64 {
 	metrics := map[string]float64{}
 	for lines := bufio.NewScanner(bytes.NewReader(document)); lines.Scan(); {
-		name, value, ok := strings.Cut(lines.Text(), " ")
-		if number, err := strconv.ParseFloat(value, 64); ok && err == nil {
-			metrics[name] = number
+		found := sample.FindStringSubmatch(lines.Text())
+		if found == nil {
+			continue
+		}
+		if number, err := strconv.ParseFloat(found[2], 64); err == nil {
+			metrics[found[1]] += number
 		}
 	}
 	return metrics

@@ -32,9 +32,9 @@ func TestAMissingRightIsNamedWithTheRoleThatGivesIt(t *testing.T) {
 	}
 }
 
-func TestMetricsWithoutLabelsAreRead(t *testing.T) {
-	got := readMetrics([]byte("# HELP a b\nringrift_ready 1.0\nringrift_members{state=\"alive\"} 3.0\nringrift_state_clock_ahead_seconds -0.5\n"))
-	if got["ringrift_ready"] != 1 || got["ringrift_state_clock_ahead_seconds"] != -0.5 {
+func TestMetricsAreSummedOverTheirLabels(t *testing.T) {
+	got := readMetrics([]byte("# HELP a b\nringrift_ready 1.0\nringrift_members{state=\"alive\"} 3.0\nringrift_members{state=\"a} b\"} 2.0\nringrift_state_clock_ahead_seconds -0.5\n"))
+	if got["ringrift_ready"] != 1 || got["ringrift_members"] != 5 || got["ringrift_state_clock_ahead_seconds"] != -0.5 {
 		t.Errorf("got %v", got)
 	}
 }

@@ -29,26 +29,29 @@ type Snapshot struct {
 	Pending int
 	// WaitingForRoom counts, by type, those that wait until held results are collected.
 	WaitingForRoom map[string]int
-	Now            time.Time
+	// Finished is nil if no voter told.
+	Finished *cluster.FinishedWork
+	Now      time.Time
 }
 
 // Summary is a cluster in brief; its JSON is what -o json prints.
 type Summary struct {
-	Name           string          `json:"name"`
-	Namespace      string          `json:"namespace"`
-	Stage          *int            `json:"stage"`
-	Wanted         int             `json:"wantedStage"`
-	Phase          string          `json:"phase"`
-	Message        string          `json:"message"`
-	Leader         string          `json:"leader"`
-	Epoch          int64           `json:"epoch"`
-	Voters         []string        `json:"voters"`
-	WaitingFor     []string        `json:"waitingFor"`
-	Members        []Member        `json:"members"`
-	Attention      []Attention     `json:"attention"`
-	Pools          []Pool          `json:"pools,omitempty"`
-	OtherWorkers   []OtherWorker   `json:"otherWorkers,omitempty"`
-	OutsideWorkers []OutsideWorker `json:"outsideWorkers,omitempty"`
+	Name           string                `json:"name"`
+	Namespace      string                `json:"namespace"`
+	Stage          *int                  `json:"stage"`
+	Wanted         int                   `json:"wantedStage"`
+	Phase          string                `json:"phase"`
+	Message        string                `json:"message"`
+	Leader         string                `json:"leader"`
+	Epoch          int64                 `json:"epoch"`
+	Voters         []string              `json:"voters"`
+	WaitingFor     []string              `json:"waitingFor"`
+	Members        []Member              `json:"members"`
+	Attention      []Attention           `json:"attention"`
+	Pools          []Pool                `json:"pools,omitempty"`
+	OtherWorkers   []OtherWorker         `json:"otherWorkers,omitempty"`
+	OutsideWorkers []OutsideWorker       `json:"outsideWorkers,omitempty"`
+	Finished       *cluster.FinishedWork `json:"finishedWork,omitempty"`
 	// WorkUnknown says why the members show no work and no cordons, although they may have some.
 	WorkUnknown string `json:"workUnknown,omitempty"`
 	// Modes are those that really run.
@@ -98,6 +101,7 @@ func Summarize(seen Snapshot) Summary {
 		WaitingFor:  append([]string{}, r.Status.Rollout.WaitingFor...),
 		Members:     members(seen),
 		Attention:   attention(r, seen.Now),
+		Finished:    seen.Finished,
 		WorkUnknown: seen.WorkUnknown,
 		Modes:       r.RunningModes(),
 		Suspension:  r.Status.Suspension,
@@ -252,6 +256,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 	root = root.With(suspensionList(summary.Suspension, most, seen.Now)...).With(drainList(summary.Draining, most, seen.Now)...)
 	root = root.With(disruptionList(summary.Disruptions)...)
 	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, min(most, len(summary.Members))))
+	root = root.With(finishedLine(summary.Finished)...)
 	return root.With(poolList(summary.Pools, most, seen.Now)...).
 		With(outsideList(summary.OutsideWorkers, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
 }
