@@ -872,7 +872,9 @@ spec:
                     description: "Lets the operator write a NetworkPolicy for the\
                       \ agents' ports. It does so only if another NetworkPolicy isolates\
                       \ the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption\
-                      \ is false. Adopted pods get one only if another isolates them."
+                      \ is false. Adopted pods get one only if another isolates them.\
+                      \ For egress, it writes one only for pods whose egress another\
+                      \ NetworkPolicy restricts."
                     type: "boolean"
                   openWorkloadPorts:
                     description: "Whether the NetworkPolicy opens the workload's ports\

@@ -68,6 +68,16 @@ class NetworkPoliciesIT {
             policy("egress", "podSelector: {}, policyTypes: [Egress]");
             policy("database", "podSelector: {matchLabels: {app: database}}");
             policies().withName("deny").delete();
+            awaitOurPolicies("demo.egress", "gpu.pool-egress");
+            policies()
+                    .withName("egress")
+                    .edit(policy -> policy.edit()
+                            .editSpec()
+                            .editPodSelector()
+                            .addToMatchLabels("app", "database")
+                            .endPodSelector()
+                            .endSpec()
+                            .build());
             awaitOurPolicies();
 
             policy("pools", "podSelector: {matchExpressions: [{key: ringrift.io/pool, operator: Exists}]}");
@@ -160,11 +170,12 @@ class NetworkPoliciesIT {
         create("ringrift.io/v1alpha1", "RingRiftPool", "gpu", "cluster: demo, replicas: 0, " + TEMPLATE);
     }
 
+    /** The names of egress policies are given without their digest. */
     private void awaitOurPolicies(String... names) {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(
                                 policies().withLabel(Labels.MANAGED_BY).list().getItems())
-                        .extracting(policy -> policy.getMetadata().getName())
+                        .extracting(policy -> policy.getMetadata().getName().replaceFirst("-\\p{XDigit}{16}$", ""))
                         .containsExactlyInAnyOrder(names));
     }
 

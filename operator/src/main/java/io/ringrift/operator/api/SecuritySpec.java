@@ -39,7 +39,8 @@ public record SecuritySpec(
         @JsonPropertyDescription(
                 "Lets the operator write a NetworkPolicy for the agents' ports. It does so only if another"
                         + " NetworkPolicy isolates the pods, httpFrom is set, or openWorkloadPorts, tls or gossipEncryption is false."
-                        + " Adopted pods get one only if another isolates them.")
+                        + " Adopted pods get one only if another isolates them. For egress, it writes one only for pods whose"
+                        + " egress another NetworkPolicy restricts.")
         @Default("true")
         Boolean networkPolicy,
 

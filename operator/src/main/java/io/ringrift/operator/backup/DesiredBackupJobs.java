@@ -184,11 +184,7 @@ public final class DesiredBackupJobs {
                         .toList())
                 .build();
         return new PodTemplateSpecBuilder()
-                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(podDefaults()))
-                // A mesh's proxy would keep the Job from ending.
-                .addToLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
-                .addToAnnotations("linkerd.io/inject", "disabled")
-                .endMetadata()
+                .withMetadata(podMetadata(model))
                 .withNewSpec()
                 .withRestartPolicy(restartPolicy)
                 .withServiceAccountName(member.getServiceAccountName())
@@ -200,6 +196,15 @@ public final class DesiredBackupJobs {
                 .withContainers(container)
                 .withVolumes(volumes)
                 .endSpec()
+                .build();
+    }
+
+    /** The labels and annotations of the pods of all these Jobs. */
+    public static ObjectMeta podMetadata(ClusterModel model) {
+        return new ObjectMetaBuilder(UserMetadata.of(model.spec()).addedTo(podDefaults()))
+                // A mesh's proxy would keep the Job from ending.
+                .addToLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
+                .addToAnnotations("linkerd.io/inject", "disabled")
                 .build();
     }
 

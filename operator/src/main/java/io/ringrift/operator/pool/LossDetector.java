@@ -41,7 +41,7 @@ public final class LossDetector {
     private static final Duration JOIN_WITHIN = Duration.ofSeconds(20);
     private static final String NOT_JOINED =
             "its agent runs, but has not become a member. If a NetworkPolicy denies egress,"
-                    + " allow it for pods with the label " + Labels.POOL_OF + " (docs/operate/platforms.md)";
+                    + " allow DNS for pods with the label " + Labels.POOL_OF + " (docs/operate/platforms.md)";
 
     private final Map<String, Instant> unknownSince = new HashMap<>();
     private final Map<String, Instant> silentSince = new HashMap<>();

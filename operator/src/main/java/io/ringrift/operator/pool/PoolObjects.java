@@ -33,6 +33,7 @@ import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.DesiredNetworkPolicy;
 import io.ringrift.operator.workload.DesiredPodMonitor;
+import io.ringrift.operator.workload.EgressPolicies;
 import io.ringrift.operator.workload.PodIsolation;
 import io.ringrift.operator.workload.PodTemplate;
 import java.util.List;
@@ -142,22 +143,26 @@ public final class PoolObjects {
 
     /**
      * One policy protects the pool's pods as the cluster's protects the members. The other opens the members' ports
-     * to the pool; policies add up, so the cluster's own stays as it is. Each exists only if its pods need one.
+     * to the pool; policies add up, so the cluster's own stays as it is. Each exists only if its pods need one, as do those
+     * for the pool's egress.
      */
     public List<NetworkPolicy> networkPolicies(List<NetworkPolicy> stored) {
         List<Map<String, String>> peers = List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()));
         ObjectMeta common = model.metadata(model.name());
-        List<String> names = policyNames(name());
+        String prefix = objectName(name());
         Map<String, String> labels =
                 metadata(name(), withOwnInstance(podMetadata())).getLabels();
-        PodIsolation isolation = PodIsolation.of(model.withPolicies(stored), List.of(labels));
-        return Stream.of(
+        ClusterModel surrounded = model.withPolicies(stored);
+        PodIsolation isolation = PodIsolation.of(surrounded, List.of(labels));
+        Stream<NetworkPolicy> ingress = Stream.of(
                         DesiredNetworkPolicy.of(
-                                model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers, isolation),
+                                model, metadata(prefix, common), Map.of(Labels.POOL, name()), peers, isolation),
                         DesiredNetworkPolicy.ofMembers(
-                                members.withPolicies(stored), metadata(names.get(1), common), peers))
-                .flatMap(Optional::stream)
-                .toList();
+                                members.withPolicies(stored), metadata(prefix + "-peers", common), peers))
+                .flatMap(Optional::stream);
+        List<NetworkPolicy> egress =
+                EgressPolicies.ofPool(surrounded, metadata(prefix + "-egress", common), name(), labels);
+        return Stream.concat(ingress, egress.stream()).toList();
     }
 
     public GenericKubernetesResource podMonitor() {
@@ -168,10 +173,8 @@ public final class PoolObjects {
     }
 
     /** Makes the pool the object's only owner, so that Kubernetes deletes it with the pool. */
-    public static void deleteWithPool(HasMetadata object) {
-        object.getMetadata()
-                .getOwnerReferences()
-                .removeIf(owner -> !owner.getKind().equals(RingRiftPool.KIND));
+    public void deleteWithPool(HasMetadata object) {
+        object.getMetadata().setOwnerReferences(List.of(controller(pool)));
     }
 
     /** Returns the budget that keeps these pods from being evicted. It needs no valid spec, so that drains always end. */
@@ -195,10 +198,6 @@ public final class PoolObjects {
     /** The dot keeps a pool's objects apart from those of clusters, whose names have none. */
     public static String objectName(String pool) {
         return pool + ".pool";
-    }
-
-    public static List<String> policyNames(String pool) {
-        return List.of(objectName(pool), objectName(pool) + "-peers");
     }
 
     /** The reference that makes the pool the controller of an object. */

@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.ringrift.operator.backup.DesiredBackupJobs;
 import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
 import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
@@ -19,10 +21,14 @@ import io.ringrift.operator.workload.DesiredNetworkPolicy;
 import io.ringrift.operator.workload.DesiredPodMonitor;
 import io.ringrift.operator.workload.DesiredServices;
 import io.ringrift.operator.workload.DesiredStatefulSet;
+import io.ringrift.operator.workload.EgressPolicies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that should and should not exist for one cluster.
@@ -79,6 +85,11 @@ public record DesiredObjects(
                                 .withName(DesiredNetworkPolicy.name(model))
                                 .endMetadata()
                                 .build()));
+        wanted.addAll(EgressPolicies.ofMembers(model));
+        if (model.spec().backup() != null) {
+            wanted.addAll(EgressPolicies.ofBackups(
+                    model, DesiredBackupJobs.podMetadata(model).getLabels()));
+        }
         boolean ours = model.spec().workloadRef() == null;
         budget(model, electorate, hold, wanted, unwanted);
         // An outdated one is on its way out, and would make pods of the new template with the old claims.
@@ -89,6 +100,19 @@ public record DesiredObjects(
             wanted.add(DesiredPodMonitor.of(model));
         }
         return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    }
+
+    /** The names of egress policies follow the selectors of others, so only the stored ones tell which are unwanted. */
+    DesiredObjects withoutOtherEgressPolicies(ClusterModel model, Stream<NetworkPolicy> stored) {
+        Set<String> kept = wanted.stream()
+                .filter(NetworkPolicy.class::isInstance)
+                .map(policy -> policy.getMetadata().getName())
+                .collect(Collectors.toSet());
+        var all = new ArrayList<>(unwanted);
+        stored.filter(policy -> EgressPolicies.isNamedLikeOurs(model, policy))
+                .filter(policy -> !kept.contains(policy.getMetadata().getName()))
+                .forEach(all::add);
+        return new DesiredObjects(wanted, all, corrections, obstacles);
     }
 
     /** Only the Secrets, the agents' configuration and the budget, which is what an estimated spec may change. */

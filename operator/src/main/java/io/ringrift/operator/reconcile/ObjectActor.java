@@ -2,6 +2,7 @@ package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.backup.BackupReport;
@@ -100,12 +101,13 @@ final class ObjectActor {
         }
         Optional<DrainHold> hold = plan.budget().hold().filter(any -> observed.complete());
         DesiredObjects desired = DesiredObjects.of(
-                OrphanedPods.asWorkloadOf(model, observed.pods()),
-                hold.map(known -> budgets.guard(model, plan.budget().electorate(), known, context)),
-                hold.orElse(DrainHold.NONE),
-                plan.documents(),
-                secrets,
-                podMonitors.supported(model.namespace()));
+                        OrphanedPods.asWorkloadOf(model, observed.pods()),
+                        hold.map(known -> budgets.guard(model, plan.budget().electorate(), known, context)),
+                        hold.orElse(DrainHold.NONE),
+                        plan.documents(),
+                        secrets,
+                        podMonitors.supported(model.namespace()))
+                .withoutOtherEgressPolicies(model, context.getSecondaryResourcesAsStream(NetworkPolicy.class));
         boolean estimated = observed.accepted().estimated();
         List<Obstacle> obstacles =
                 new ArrayList<>(objects.apply(model, estimated ? desired.essentials() : desired, stored, context));

@@ -53,6 +53,7 @@ import io.ringrift.operator.work.io.MemberEndings;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatcher;
+import io.ringrift.operator.workload.io.PolicyRemovals;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -194,6 +195,7 @@ public final class RingRiftClusterReconciler
         sources.add(queues);
         sources.add(formerClusters);
         sources.add(new WorkloadReleases(injector, statuses, agents::holdsLease));
+        sources.add(new PolicyRemovals(client, agents::holdsLease));
         return sources;
     }
 

@@ -2,10 +2,12 @@ package io.ringrift.operator.workload;
 
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.workload.IsolatingPolicies.Direction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,14 @@ public final class AdoptedIsolation {
     /** Whether no adopted pod is left without our policy. */
     public static boolean coversAll(ClusterModel model) {
         return isolated(model).size() == model.adoptedLabels().size();
+    }
+
+    /** The metadata of our policy, which must not outlast the owner's. */
+    static ObjectMeta metadata(ClusterModel model, String name) {
+        return IsolatingPolicies.deletedWith(
+                IsolatingPolicies.of(
+                        model, Direction.INGRESS, model.adoptedLabels().values()),
+                model.metadata(name));
     }
 
     /** Empty if no pod is isolated. */

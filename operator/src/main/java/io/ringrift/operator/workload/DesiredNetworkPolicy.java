@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *
  * <p>A policy that selects a pod closes all its ports, the workload's too, and those are none of our business. So
  * everything around our three ports is opened again, as ranges, to everybody, if {@link PodIsolation} allows it.
- * Outgoing traffic is left alone.
+ * Outgoing traffic is the job of {@link EgressPolicies}.
  *
  * <p>Some networks know no ranges and open the first port of each alone. So the ports that the workload's containers declare stand by themselves as well,
  * in a rule of their own, which such a network reads whatever it makes of the other.
@@ -77,7 +77,8 @@ public final class DesiredNetworkPolicy {
         List<NetworkPolicyIngressRule> rules = List.of(
                 http(model, new PodIsolation(model.spec().security(), true)),
                 members(model, List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()))));
-        return AdoptedIsolation.selector(model).map(pods -> policy(model.metadata(name(model)), pods, rules));
+        return AdoptedIsolation.selector(model)
+                .map(pods -> policy(AdoptedIsolation.metadata(model, name(model)), pods, rules));
     }
 
     /**
@@ -152,7 +153,7 @@ public final class DesiredNetworkPolicy {
                         .build());
     }
 
-    private static List<NetworkPolicyPort> agents(PortsSpec ports) {
+    static List<NetworkPolicyPort> agents(PortsSpec ports) {
         return List.of(port("TCP", ports.http()), port("UDP", ports.swim()), port("TCP", ports.raft()));
     }
 
@@ -191,7 +192,7 @@ public final class DesiredNetworkPolicy {
         return Stream.concat(named.get().stream(), ours).toList();
     }
 
-    private static NetworkPolicyPeer pods(Map<String, String> labels) {
+    static NetworkPolicyPeer pods(Map<String, String> labels) {
         return new NetworkPolicyPeerBuilder()
                 .withNewPodSelector()
                 .withMatchLabels(labels)
@@ -231,7 +232,7 @@ public final class DesiredNetworkPolicy {
                 .build();
     }
 
-    private static NetworkPolicyPort port(String protocol, int number) {
+    static NetworkPolicyPort port(String protocol, int number) {
         return new NetworkPolicyPortBuilder()
                 .withProtocol(protocol)
                 .withPort(new IntOrString(number))

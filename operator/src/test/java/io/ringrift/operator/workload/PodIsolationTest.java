@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PodIsolationTest {
     private static final NetworkPolicy DENY = Serialization.unmarshal(
-            "{\"kind\": \"NetworkPolicy\", \"spec\": {\"podSelector\": {}, \"policyTypes\": [\"Ingress\"]}}",
-            NetworkPolicy.class);
+            "metadata: {name: deny}\nspec: {podSelector: {}, policyTypes: [Ingress]}", NetworkPolicy.class);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

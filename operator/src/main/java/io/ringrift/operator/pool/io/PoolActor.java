@@ -145,18 +145,18 @@ final class PoolActor {
     }
 
     private void deletePoliciesExcept(List<NetworkPolicy> kept) {
-        for (String name : PoolObjects.policyNames(pool.getName())) {
-            if (kept.stream().anyMatch(policy -> policy.getMetadata().getName().equals(name))) {
-                continue;
-            }
-            Optional.ofNullable(client.resources(NetworkPolicy.class)
-                            .inNamespace(namespace)
-                            .withName(name)
-                            .get())
-                    .filter(policy -> pool.getName()
-                            .equals(policy.getMetadata().getLabels().get(Labels.POOL)))
-                    .ifPresent(policy -> client.resource(policy).delete());
-        }
+        List<String> names =
+                kept.stream().map(policy -> policy.getMetadata().getName()).toList();
+        client
+                .resources(NetworkPolicy.class)
+                .inNamespace(namespace)
+                .withLabel(Labels.POOL, pool.getName())
+                .withLabel(Labels.MANAGED_BY, Labels.OPERATOR)
+                .list()
+                .getItems()
+                .stream()
+                .filter(policy -> !names.contains(policy.getMetadata().getName()))
+                .forEach(policy -> client.resource(policy).delete());
     }
 
     /** Returns how many pods were created. It stops at the first refusal. */

@@ -166,7 +166,7 @@ final class PoolReconciler {
         List<NetworkPolicy> policies = objects.networkPolicies(observer.policies(cluster));
         if (empty) {
             // Without the finalizer, the operator gets no chance to delete them.
-            policies.forEach(PoolObjects::deleteWithPool);
+            policies.forEach(objects::deleteWithPool);
         }
         actor.applyPolicies(policies);
         long generation = followConfiguration(cluster, pods);
