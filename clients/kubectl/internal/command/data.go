@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -32,11 +33,15 @@ func (a *app) backup() *cobra.Command {
 				return err
 			}
 			defer agent.Close()
-			content, err := agent.Do(ctx, http.MethodGet, "/raft/backup", nil)
+			response, err := agent.Send(ctx, http.MethodGet, "/raft/backup", nil)
 			if err != nil {
 				return withoutRaft(err, r)
 			}
+			content := response.Body
 			defer content.Close()
+			if lacking, err := strconv.Atoi(response.Header.Get("Ringrift-Lacking-Items")); err == nil {
+				a.note("The backup lacks %s that a voter cannot read. Run %s for details.", finishedItems(lacking), r.Command("status"))
+			}
 			if path == "-" {
 				_, err := io.Copy(a.out, content)
 				return err

@@ -97,7 +97,7 @@ Exit codes:
 	root.AddCommand(
 		a.status(), a.why(), a.stage(), a.drill(),
 		a.pause(), a.resume(), a.promote(), a.abort(), a.transfer(), a.cordon(), a.uncordon(),
-		a.token(), a.join(), a.backup(), a.restore(), a.doctor(), a.report(), a.versionCommand(),
+		a.token(), a.join(), a.backup(), a.restore(), a.repair(), a.doctor(), a.report(), a.versionCommand(),
 	)
 	return root
 }

@@ -81,6 +81,15 @@ func (a *Agent) Close() {
 
 // Do sends a request and returns the response's body, which the caller closes. An answer that is none of success is an error in the agent's words.
 func (a *Agent) Do(ctx context.Context, method, path string, body io.Reader) (io.ReadCloser, error) {
+	response, err := a.Send(ctx, method, path, body)
+	if err != nil {
+		return nil, err
+	}
+	return response.Body, nil
+}
+
+// Send is like Do, but returns the headers too.
+func (a *Agent) Send(ctx context.Context, method, path string, body io.Reader) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, "http://localhost"+path, body)
 	if err != nil {
 		return nil, err
@@ -99,7 +108,7 @@ func (a *Agent) Do(ctx context.Context, method, path string, body io.Reader) (io
 		return nil, a.server.explainAgent(a.Member, err)
 	}
 	if response.StatusCode/100 == 2 {
-		return response.Body, nil
+		return response, nil
 	}
 	defer response.Body.Close()
 	const longest = 64 << 10
