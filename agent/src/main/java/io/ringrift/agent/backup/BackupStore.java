@@ -1,12 +1,12 @@
 package io.ringrift.agent.backup;
 
 import io.ringrift.agent.files.DurableFiles;
+import io.ringrift.agent.files.SyncingOutputStream;
 import io.ringrift.agent.state.backup.BackupContent;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +36,9 @@ final class BackupStore {
 
     /** Longer than any Job runs, so that a download in progress is left alone. */
     private static final Duration ABANDONED = Duration.ofHours(1);
+
+    /** A small part of the Job's memory. */
+    private static final long MAX_UNSYNCED = 8 << 20;
 
     private final Path directory;
 
@@ -96,7 +99,7 @@ final class BackupStore {
     /** Tells a failure of the claim from one of the download. */
     static void write(InputStream content, Path partial) throws IOException {
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            unchecked(content).transferTo(Channels.newOutputStream(file));
+            unchecked(content).transferTo(new SyncingOutputStream(file, MAX_UNSYNCED));
             file.force(true);
         } catch (UncheckedIOException download) {
             throw download.getCause();

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.agent.state.ReplicatedState;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +60,24 @@ class BackupStoreTest {
 
         store.newPartial(Instant.now().plusSeconds(7_200));
         assertThat(partial).doesNotExist();
+    }
+
+    @Test
+    void aLargeDownloadIsSyncedWhileItArrives() throws IOException {
+        Path partial = store.newPartial(Instant.now());
+        Path events = volume.resolve("events.jfr");
+
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            BackupStore.write(new ByteArrayInputStream(new byte[20 << 20]), partial);
+            recording.dump(events);
+        }
+
+        assertThat(partial).hasSize(20 << 20);
+        assertThat(RecordingFile.readAllEvents(events))
+                .filteredOn(sync -> partial.toString().equals(sync.getString("path")))
+                .hasSize(3);
     }
 
     @Test
