@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis.storage;
 
 import io.ringrift.agent.files.DurableFiles;
+import io.ringrift.agent.files.SyncingOutputStream;
 import io.ringrift.agent.state.Snapshot;
 import io.ringrift.agent.state.finished.Archive;
 import java.io.BufferedOutputStream;
@@ -97,17 +98,10 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
         try {
             MD5Hash digest;
             try (FileOutputStream bytes = new FileOutputStream(written.toFile());
-                    DigestOutputStream out =
-                            new DigestOutputStream(new BufferedOutputStream(bytes, 64 << 10), MD5FileUtil.newMD5())) {
-                long[] unsynced = {0};
-                content.writeTo((part, from, length) -> {
-                    out.write(part, from, length);
-                    unsynced[0] += length;
-                    if (unsynced[0] >= SYNC_BYTES) {
-                        bytes.getFD().sync();
-                        unsynced[0] = 0;
-                    }
-                });
+                    DigestOutputStream out = new DigestOutputStream(
+                            new BufferedOutputStream(new SyncingOutputStream(bytes.getChannel(), SYNC_BYTES), 64 << 10),
+                            MD5FileUtil.newMD5())) {
+                content.writeTo(out::write);
                 out.flush();
                 bytes.getFD().sync();
                 digest = MD5Hash.newInstance(out.getMessageDigest().digest());
