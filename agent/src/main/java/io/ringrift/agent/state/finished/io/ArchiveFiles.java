@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class ArchiveFiles implements ArchiveDisk {
     /** How long a backup or a follower may pause before the files that it has yet to read can be deleted. */
-    public static final Duration KEEP = Duration.ofMinutes(1);
+    public static final Duration KEEP = Duration.ofSeconds(150);
 
     /** With more batches than this in the heap, entries wait for the disk. */
     private static final int MAX_UNWRITTEN = 2;
