@@ -20,13 +20,17 @@ import java.util.function.Supplier;
 
 /** Receives bodies: each as large as its route allows, all within {@link BodyLimits}, and uploads one at a time. On the server's event loop only. */
 final class BodyReader {
+    /** After an upload has arrived, up to 768 MiB of it still go through the log, and every voter reads them. */
+    private static final Duration AFTER_UPLOAD = Duration.ofMinutes(20);
 
     private final BodyLimits limits = new BodyLimits(Runtime.getRuntime().maxMemory());
     private final Supplier<Duration> clock;
+    private final TimeLimit uploaded;
     private boolean hasUpload;
 
     BodyReader(Supplier<Duration> clock) {
         this.clock = clock;
+        this.uploaded = new TimeLimit(AFTER_UPLOAD, clock);
     }
 
     /**
@@ -40,10 +44,19 @@ final class BodyReader {
     /** To be called about once a second. */
     void look() {
         limits.look(clock.get());
+        uploaded.look();
     }
 
-    /** Like {@link #read}, but the handler reads the body while it arrives. No other upload is taken until it is done. */
-    <T> Future<T> upload(HttpServerRequest request, Body.Upload upload, Function<UploadStream, Future<T>> handler) {
+    /**
+     * Like {@link #read}, but the handler reads the body while it arrives. No other upload is taken until it is done.
+     *
+     * @param progress runs for each part that arrives
+     */
+    <T> Future<T> upload(
+            HttpServerRequest request,
+            Body.Upload upload,
+            Runnable progress,
+            Function<UploadStream, Future<T>> handler) {
         boolean busy = hasUpload;
         hasUpload = true;
         Future<Body.Upload.Limit> known = upload.limit().get();
@@ -60,7 +73,10 @@ final class BodyReader {
         return known.<T>compose(limit -> {
                     Future<Void> received = busy && announced(request) <= limit.maxBytes()
                             ? Future.failedFuture(busy())
-                            : receive(request, limit.maxBytes(), limit.advice(), part -> body.add(part.getBytes()));
+                            : receive(request, limit.maxBytes(), limit.advice(), part -> {
+                                progress.run();
+                                body.add(part.getBytes());
+                            });
                     if (!received.failed()) {
                         invite(request);
                     }
@@ -71,15 +87,11 @@ final class BodyReader {
     }
 
     /** A refusal waits for the rest of the body, because many clients read no answer while they send. */
-    private static <T> Future<T> handle(
-            UploadStream body, Future<Void> received, Function<UploadStream, Future<T>> handler) {
+    private <T> Future<T> handle(UploadStream body, Future<Void> received, Function<UploadStream, Future<T>> handler) {
         received.onComplete(
                 whole -> body.end(), failure -> body.abort(failure instanceof ApiException known ? known : cutShort()));
-        return Future.succeededFuture(body).compose(handler).transform((answer, failure) -> {
-            body.abort(cutShort());
-            return received.transform(
-                    over -> failure == null ? Future.succeededFuture(answer) : Future.failedFuture(failure));
-        });
+        Future<T> answer = Future.succeededFuture(body).compose(handler).andThen(done -> body.abort(cutShort()));
+        return received.transform(over -> uploaded.of(answer));
     }
 
     static Future<Void> receive(

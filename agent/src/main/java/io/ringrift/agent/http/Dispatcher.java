@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Takes a request through its checks in the order that clients rely on (404 is the router's, then 405, 401, 403, 413, 400, 503) and to its handler.
@@ -35,9 +36,6 @@ import java.util.function.Supplier;
 public final class Dispatcher {
     /** Longer than any request may ask to wait, and than a leader may take to be replaced. */
     private static final Duration HANDLING = Duration.ofSeconds(45);
-
-    /** A large backup goes through the log piece by piece, and every voter reads it. */
-    private static final Duration RESTORING = Duration.ofMinutes(20);
 
     private final AccessRules access;
     private final TokenGate tokens;
@@ -48,7 +46,6 @@ public final class Dispatcher {
     private final RateLimitedLog limited;
     private final BodyReader bodies;
     private final TimeLimit handlers;
-    private final TimeLimit restores;
     private final Set<Exchange> withToken = new HashSet<>();
 
     public Dispatcher(
@@ -67,14 +64,13 @@ public final class Dispatcher {
         this.limited = new RateLimitedLog(log, clock, 10);
         this.bodies = new BodyReader(clock);
         this.handlers = new TimeLimit(HANDLING, clock);
-        this.restores = new TimeLimit(RESTORING, clock);
     }
 
     /** Ends requests whose handlers take too long; to be called about once a second. */
     public void look() {
         bodies.look();
         handlers.look();
-        restores.look();
+        responder.look();
         // A claim that waits must not be granted work after its token was revoked.
         List.copyOf(withToken).stream()
                 .filter(exchange -> exchange.token().flatMap(tokens::refusal).isPresent())
@@ -190,10 +186,12 @@ public final class Dispatcher {
             return handle(exchange, context, route, Future::succeededFuture);
         }
         if (route.body() instanceof Body.Upload upload) {
-            guard.phase(exchange.connection(), Phase.RESTORING);
+            Runnable progress = () -> guard.phase(exchange.connection(), Phase.RESTORING);
+            progress.run();
             return bodies.upload(
                     exchange.request(),
                     upload,
+                    progress,
                     stream -> handle(exchange, context, route, () -> Future.succeededFuture(stream)));
         }
         guard.phase(exchange.connection(), Phase.RECEIVING);
@@ -213,9 +211,11 @@ public final class Dispatcher {
             MultiMap query = query(context);
             route.query().check(query, request.headers());
             UnreadConditions.refuseHeaders(route, request.headers());
-            TimeLimit limit = route.body() instanceof Body.Upload ? restores : handlers;
+            // An upload may take as long as it makes progress. BodyReader limits the time after its end.
+            UnaryOperator<Future<Reply>> limit =
+                    route.body() instanceof Body.Upload ? UnaryOperator.identity() : handlers::of;
             return body.get()
-                    .compose(content -> limit.of(route.handler()
+                    .compose(content -> limit.apply(route.handler()
                             .apply(new Request(
                                     PathTemplate.values(route.path(), request.path(), context.pathParams()),
                                     query,

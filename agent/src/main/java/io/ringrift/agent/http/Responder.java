@@ -6,9 +6,10 @@ import io.ringrift.agent.http.connections.LingeringClose;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.Reply;
-import io.ringrift.agent.http.message.StreamedBody;
+import io.ringrift.agent.peers.Download;
 import io.ringrift.agent.telemetry.Metrics;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
+import io.ringrift.agent.telemetry.RateLimitedLog;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -38,12 +39,21 @@ public final class Responder {
     private final Metrics metrics;
     private final ConnectionGuard guard;
     private final Supplier<Duration> clock;
+    private final TimeLimit stalls;
+    private final RateLimitedLog cuts;
     private Predicate<String> endsConnection = path -> false;
 
     public Responder(Metrics metrics, ConnectionGuard guard, Supplier<Duration> clock) {
         this.metrics = metrics;
         this.guard = guard;
         this.clock = clock;
+        this.stalls = new TimeLimit(Download.STALL_LIMIT, clock);
+        this.cuts = new RateLimitedLog(System.getLogger(Responder.class.getName()), clock, 10);
+    }
+
+    /** Ends the downloads that have stalled. */
+    void look() {
+        stalls.look();
     }
 
     /** From now on every answer, except on these paths, is the last one on its connection, so that nobody sends another request into its end. */
@@ -165,34 +175,12 @@ public final class Responder {
                 .putHeader(TYPE_OPTIONS, NO_SNIFF)
                 .setChunked(true);
         if (exchange.request().method().equals(HttpMethod.HEAD)) {
+            growing.pieces().cancel();
             guard.phase(exchange.connection(), Phase.IDLE);
             response.end();
             return;
         }
-        sendNext(exchange, growing.pieces());
-    }
-
-    /** One piece after the other, each in the time that a whole answer has. */
-    private void sendNext(Exchange exchange, StreamedBody streamedBody) {
-        HttpServerResponse response = exchange.request().response();
-        guard.phase(exchange.connection(), Phase.ANSWERING);
-        streamedBody
-                .next()
-                .compose(piece -> {
-                    guard.phase(exchange.connection(), Phase.SENDING);
-                    return piece.length() == 0
-                            ? response.end().map(false)
-                            : response.write(piece).map(true);
-                })
-                .onSuccess(more -> {
-                    if (more) {
-                        sendNext(exchange, streamedBody);
-                    } else {
-                        guard.phase(exchange.connection(), Phase.IDLE);
-                    }
-                })
-                // Without the last chunk: whoever reads it knows that it is not whole.
-                .onFailure(cut -> exchange.connection().close());
+        new StreamedAnswer(exchange, growing.pieces(), guard, stalls, cuts).start();
     }
 
     private void stream(Exchange exchange, Reply.Stream stream) {

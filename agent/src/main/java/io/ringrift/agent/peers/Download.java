@@ -4,13 +4,21 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** An answer of any size, which is taken piece by piece. On the event loop that asked. */
 public final class Download {
+    /**
+     * How long the transfer of a backup may stand still. Users may pause for a minute. Sockets buffer megabytes, so a
+     * slow reader also seems to stand still while it reads those.
+     */
+    public static final Duration STALL_LIMIT = Duration.ofMinutes(2);
+
     private final HttpClientResponse response;
+    private final Runnable over;
     private Promise<Buffer> wanted = Promise.promise();
     /** How it ended; empty until then. */
     private Optional<Future<Buffer>> end = Optional.empty();
@@ -18,12 +26,13 @@ public final class Download {
     /** @param over called once when nothing more comes */
     Download(HttpClientResponse response, Runnable over) {
         this.response = response.pause();
+        this.over = over;
         response.handler(piece -> wanted.tryComplete(piece));
-        response.endHandler(whole -> end(Future.succeededFuture(Buffer.buffer()), over));
-        response.exceptionHandler(broken -> end(Future.failedFuture(broken), over));
+        response.endHandler(whole -> end(Future.succeededFuture(Buffer.buffer())));
+        response.exceptionHandler(broken -> end(Future.failedFuture(broken)));
     }
 
-    private void end(Future<Buffer> how, Runnable over) {
+    private void end(Future<Buffer> how) {
         if (end.isEmpty()) {
             end = Optional.of(how);
             how.onSuccess(wanted::tryComplete).onFailure(wanted::tryFail);
@@ -51,6 +60,14 @@ public final class Download {
             response.fetch(1);
             return next;
         });
+    }
+
+    /** Closes the connection, so that the other agent frees what it holds for the answer. */
+    public void cancel() {
+        if (end.isEmpty()) {
+            response.request().reset();
+            end(Future.failedFuture("the download was cancelled"));
+        }
     }
 
     /** All that is left. @param most bytes; it fails beyond */

@@ -133,7 +133,9 @@ public final class PeerTransport {
                 // For all requests alike: as a request's own option, Vert.x 5.1.1 fails a promise twice when it runs
                 // out.
                 .setConnectTimeout(CONNECT_MILLIS)
-                .setIdleTimeout(IDLE_SECONDS)
+                .setKeepAliveTimeout(IDLE_SECONDS)
+                // A download that is passed on is silent for as long as its reader pauses.
+                .setIdleTimeout(IDLE_SECONDS + (int) Download.STALL_LIMIT.toSeconds())
                 .setMaxHeaderSize(8_192);
         var builder = vertx.httpClientBuilder()
                 .with(options)

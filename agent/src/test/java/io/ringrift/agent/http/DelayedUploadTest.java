@@ -54,7 +54,7 @@ class DelayedUploadTest {
                 .requestHandler(request -> {
                     Promise<Body.Upload.Limit> limit = Promise.promise();
                     new BodyReader(() -> Duration.ZERO)
-                            .upload(request, new Body.Upload(limit::future), DelayedUploadTest::length)
+                            .upload(request, new Body.Upload(limit::future), () -> {}, DelayedUploadTest::length)
                             .onComplete(received::complete, received::completeExceptionally);
                     wait.accept(request, () -> limit.complete(new Body.Upload.Limit(10, length -> "")));
                 })

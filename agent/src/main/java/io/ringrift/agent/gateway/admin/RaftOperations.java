@@ -150,7 +150,7 @@ public final class RaftOperations implements RaftApi {
                         }),
                 leader -> ask(leader, new JsonObject().put("operation", "backup"))
                         .map(answer -> new BackupBody(
-                                answer::next,
+                                StreamedBody.of(answer),
                                 Long.parseLong(answer.ownHeaders().getOrDefault(BackupBody.LACKING, "0")))));
     }
 

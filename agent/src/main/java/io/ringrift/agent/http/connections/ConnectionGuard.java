@@ -112,9 +112,12 @@ public final class ConnectionGuard {
         }
     }
 
-    private void abort(HttpConnection connection) {
+    /** Ends a connection at once, whatever is still unsent. */
+    public void abort(HttpConnection connection) {
+        if (table.phase(connection).isPresent()) {
+            cut++;
+        }
         table.closed(connection);
-        cut++;
         drop(channel(connection));
     }
 

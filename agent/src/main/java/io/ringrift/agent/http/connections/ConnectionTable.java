@@ -27,11 +27,11 @@ public final class ConnectionTable<C> {
         RECEIVING(Duration.ofSeconds(30)),
         /** The handler is at work; it has a time-out of its own. */
         ANSWERING(Duration.ofSeconds(60)),
-        /** A backup comes in and is restored: hundreds of megabytes, of which one may come at a time. */
+        /** A backup comes in and is restored, one at a time. The time counts from the last part that came. */
         RESTORING(Duration.ofMinutes(21)),
         /** The answer is on its way, or an answered request's body still arrives. */
         SENDING(Duration.ofSeconds(10)),
-        /** An event stream; it has rules of its own. */
+        /** An event stream or a download; it has rules of its own. */
         STREAMING(Duration.ofDays(36_500));
 
         private final Duration limit;

@@ -1,5 +1,6 @@
 package io.ringrift.agent.http.message;
 
+import io.ringrift.agent.peers.Download;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
@@ -8,4 +9,22 @@ import io.vertx.core.buffer.Buffer;
 public interface StreamedBody {
     /** An empty one ends the body; a failure ends the connection, so that nobody takes what was sent for the whole. */
     Future<Buffer> next();
+
+    /** Nobody will ask for the rest. */
+    default void cancel() {}
+
+    /** Passes another agent's answer on. */
+    static StreamedBody of(Download answer) {
+        return new StreamedBody() {
+            @Override
+            public Future<Buffer> next() {
+                return answer.next();
+            }
+
+            @Override
+            public void cancel() {
+                answer.cancel();
+            }
+        };
+    }
 }

@@ -10,6 +10,7 @@ import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
+import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Check;
 import io.ringrift.agent.http.validation.Query;
@@ -127,7 +128,7 @@ public final class RelayRoute {
         return transport
                 .download(to, ask, timeout)
                 .compose(answer -> answer.status() == 200
-                        ? Future.succeededFuture(new Reply.Growing(BYTES, answer.ownHeaders(), answer::next))
+                        ? Future.succeededFuture(new Reply.Growing(BYTES, answer.ownHeaders(), StreamedBody.of(answer)))
                         : answer.all(Body.MEDIUM_BYTES)
                                 .map(error -> new Reply.Document(answer.status(), BYTES, error)));
     }

@@ -19,18 +19,13 @@ import io.ringrift.agent.ratis.RealPeers;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.telemetry.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,28 +90,13 @@ class GroupRemainsTest {
         RaftHost host = new RaftHost(directory, (plan, addresses, changed, failed) -> {
             throw new IOException("this is all that is tried");
         });
-        Logger log = Logger.getLogger(PeerDiskStore.class.getName());
-        Queue<String> said = new ConcurrentLinkedQueue<>();
-        Handler ear = new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                said.add(line.getLevel() + " " + new SimpleFormatter().formatMessage(line));
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        log.addHandler(ear);
-        try {
+        try (LogLines log = new LogLines(PeerDiskStore.class)) {
             host.carryOut(new RaftOrder.OpenDisk());
             host.carryOut(new RaftOrder.ReadLog());
             host.carryOut(new RaftOrder.Run(Optional.of(
                     new PeerPlan(self, 2, List.of(), Way.JOIN, RaftProfile.STEADY, Optional.of(recovered)))));
             await().atMost(RealPeers.PATIENCE)
-                    .untilAsserted(() -> assertThat(said)
+                    .untilAsserted(() -> assertThat(log.lines())
                             .anySatisfy(line -> assertThat(line)
                                     .startsWith("WARNING")
                                     .contains(
@@ -124,7 +104,6 @@ class GroupRemainsTest {
                                     .contains("set-aside-1")));
             assertThat(directory.root().resolve("set-aside-1")).isNotEmptyDirectory();
         } finally {
-            log.removeHandler(ear);
             host.close();
         }
     }
