@@ -10,9 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 
 /**
  * A backup: a snapshot of what users put in, compressed; without leaders and without what is remembered for retries. It is made piece by piece, so that whoever
@@ -30,7 +28,7 @@ public final class Backup {
 
     private final Rows rows;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(2 * PIECE);
-    private final GZIPOutputStream packed;
+    private final GzipWriter packed;
     private final Encoder out;
     private boolean ended;
 
@@ -79,12 +77,7 @@ public final class Backup {
     }
 
     Backup(Content content) throws IOException {
-        this.packed = new GZIPOutputStream(bytes, 8_192) {
-            {
-                // A third of the time, for a backup that is a little larger.
-                def.setLevel(Deflater.BEST_SPEED);
-            }
-        };
+        this.packed = new GzipWriter(bytes);
         this.out = new Encoder(packed::write);
         this.rows = content.open(out);
     }
