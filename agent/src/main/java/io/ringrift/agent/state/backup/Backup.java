@@ -26,10 +26,10 @@ public final class Backup {
     /** Before a piece is handed out. */
     private static final int PIECE = 64 << 10;
 
-    private final Rows rows;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(2 * PIECE);
     private final GzipWriter packed;
     private final Encoder out;
+    private volatile Rows rows;
     private boolean ended;
 
     /**
@@ -103,6 +103,13 @@ public final class Backup {
         byte[] piece = bytes.toByteArray();
         bytes.reset();
         return piece;
+    }
+
+    /** Frees the rows that are left, and makes {@link #next} fail. Any thread may call this. */
+    void cancel() {
+        rows = () -> {
+            throw new IOException("the state was replaced while it was read");
+        };
     }
 
     /** What a backup takes at most, compressed and unpacked, where what is not finished may take {@code limit} bytes: texts may be longer there, and the rest comes on top. */

@@ -1,6 +1,5 @@
 package io.ringrift.agent.state.backup;
 
-import io.ringrift.agent.state.codec.DeferredBytes;
 import io.ringrift.agent.state.finished.Archive;
 import io.ringrift.agent.state.model.RoomCommands;
 import java.util.Collections;
@@ -17,7 +16,7 @@ public final class StateHeap {
     private final Runnable awaitSnapshot;
 
     /** Weak, because nobody says when a client has stopped reading. */
-    private final Set<DeferredBytes> backups = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<Backup> backups = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** @param awaitSnapshot returns when no snapshot is being written */
     public StateHeap(long heapBytes, Runnable awaitSnapshot) {
@@ -54,7 +53,7 @@ public final class StateHeap {
     }
 
     /** Notes a backup, which keeps the rows of the present state in memory until it has been read. */
-    public synchronized DeferredBytes track(DeferredBytes backup) {
+    public synchronized Backup track(Backup backup) {
         backups.add(backup);
         return backup;
     }
@@ -66,7 +65,7 @@ public final class StateHeap {
 
     /** Ends the downloads that would keep the present state in memory after it is replaced. */
     public synchronized void cancelBackups() {
-        backups.forEach(DeferredBytes::cancel);
+        backups.forEach(Backup::cancel);
         backups.clear();
     }
 }

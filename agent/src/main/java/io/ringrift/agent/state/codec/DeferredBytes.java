@@ -13,7 +13,6 @@ import java.util.Queue;
  */
 public final class DeferredBytes {
     private final Queue<Iterator<Encoder.Part>> parts = new ArrayDeque<>();
-    private boolean cancelled;
 
     /** @param all writes everything; what it writes outside of {@link Encoder#many} is encoded at once */
     public static DeferredBytes of(Encoder.Part all) {
@@ -42,17 +41,8 @@ public final class DeferredBytes {
         });
     }
 
-    /** Frees what is left, and makes {@link #writeNext} fail. Any thread may call this. */
-    public synchronized void cancel() {
-        cancelled = true;
-        parts.clear();
-    }
-
     /** Writes the next piece. Returns false where nothing was left. */
-    public synchronized boolean writeNext(Encoder out) throws IOException {
-        if (cancelled) {
-            throw new IOException("the state was replaced while it was read");
-        }
+    public boolean writeNext(Encoder out) throws IOException {
         while (!parts.isEmpty() && !parts.peek().hasNext()) {
             parts.remove();
         }

@@ -59,6 +59,16 @@ class FinishedBackupTest {
     }
 
     @Test
+    void aRestoreEndsADownloadThatWouldKeepTheIndexOfFinishedWork() throws IOException {
+        Backup download = source.replica.state.backup();
+        download.next();
+
+        Replica.restoreCommands(backup).forEach(source.replica::ask);
+
+        assertThatThrownBy(download::next).hasMessage("the state was replaced while it was read");
+    }
+
+    @Test
     void aBackupThatIsCutOrChangedAmongItsFinishedWorkIsFoundOut() throws IOException {
         byte[] changed = backup.clone();
         changed[backup.length - 6] ^= 1;
