@@ -299,7 +299,7 @@ final class PeerStateMachine extends BaseStateMachine {
             lock.endWrite();
         }
         // A snapshot in the middle of a restore would write all pieces again, and be outdated by the last one.
-        if (snapshots.applied(data.length) && !wasPiece) {
+        if (snapshots.applied(data.length, state.restoring().isPresent()) && !wasPiece) {
             snapshot();
         }
         if (transaction.getStateMachineContext() instanceof Pending pending) {

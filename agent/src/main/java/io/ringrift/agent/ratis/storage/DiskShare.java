@@ -19,6 +19,7 @@ public record DiskShare(long free, long own, long snapshot, long finished) {
     private static final long LOG = 8 * MEBI;
 
     private static final long LEAST_LOG = 2 * MEBI;
+    private static final long RESTORE_LOG = 128 * MEBI;
 
     /** The open segment, and the one before it that is purged only when all of it may go. */
     private static final long SEGMENTS = 2L * LogLimits.SEGMENT;
@@ -45,6 +46,11 @@ public record DiskShare(long free, long own, long snapshot, long finished) {
     /** How much log may come before the next snapshot. Never less than a snapshot, where there is room, so that those cost no more than the log. */
     long logLimit() {
         return Math.max(LEAST_LOG, Math.min(Math.max(LOG, snapshot), total() / 8));
+    }
+
+    /** The same during a restore, which brings hundreds of megabytes. Each snapshot would write both indexes again. */
+    long restoreLogLimit() {
+        return maySpareLog() ? Math.max(logLimit(), Math.min(RESTORE_LOG, total() / 16)) : logLimit();
     }
 
     /**

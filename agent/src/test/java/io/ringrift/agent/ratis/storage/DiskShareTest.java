@@ -20,6 +20,15 @@ class DiskShareTest {
     }
 
     @Test
+    void aRestoreHasFewerSnapshotsOnlyWhileHalfOfTheVolumeIsFree() {
+        assertThat(new DiskShare(3_072 * MEBI, 1_024 * MEBI, MEBI, 512 * MEBI).restoreLogLimit())
+                .isEqualTo(128 * MEBI);
+        assertThat(new DiskShare(256 * MEBI, 0, MEBI, 0).restoreLogLimit()).isEqualTo(16 * MEBI);
+        assertThat(new DiskShare(2_000 * MEBI, 2_096 * MEBI, MEBI, 512 * MEBI).restoreLogLimit())
+                .isEqualTo(8 * MEBI);
+    }
+
+    @Test
     void whatItSaysStaysTheSameWhileTheLogGrowsAndIsPurged() {
         for (long log = 0; log < 48; log++) {
             DiskShare share = new DiskShare((64 - log) * MEBI, log * MEBI, MEBI, 0);
