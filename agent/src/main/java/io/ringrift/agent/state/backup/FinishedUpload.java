@@ -7,7 +7,7 @@ import io.ringrift.agent.state.finished.Usage;
 import io.ringrift.agent.state.model.RoomCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.tagged.RowSchemas;
-import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class FinishedUpload {
 
     private final BackupFile file;
     private final RestorePlan plan;
-    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+    private ByteArrayInputStream unsent = new ByteArrayInputStream(new byte[0]);
     private Usage seen = Usage.NONE;
     private boolean ended;
     private int pieces;
@@ -36,31 +36,31 @@ public final class FinishedUpload {
      * @throws IOException if it is damaged
      */
     public Optional<RoomCommands.RestoreFinished> next(long id) throws IOException {
-        while (!ended && unsent.size() < PIECE) {
+        byte[] piece = new byte[PIECE];
+        int length = unsent.readNBytes(piece, 0, PIECE);
+        while (!ended && length < PIECE) {
             Optional<WorkItem> row = file.nextFinished();
             ended = row.isEmpty();
             if (ended) {
                 plan.check().endOfFinished();
             } else {
-                add(row.get());
+                unsent = new ByteArrayInputStream(checked(row.get()));
+                length += unsent.readNBytes(piece, length, PIECE - length);
             }
         }
-        byte[] all = unsent.toByteArray();
-        int length = Math.min(PIECE, all.length);
-        unsent.reset();
-        unsent.write(all, length, all.length - length);
         return length == 0
                 ? Optional.empty()
-                : Optional.of(new RoomCommands.RestoreFinished(id, pieces++, Arrays.copyOf(all, length)));
+                : Optional.of(new RoomCommands.RestoreFinished(
+                        id, pieces++, length == PIECE ? piece : Arrays.copyOf(piece, length)));
     }
 
-    private void add(WorkItem row) throws IOException {
+    private byte[] checked(WorkItem row) throws IOException {
         // The voters' room was compared with what the backup says of itself.
         seen = seen.plus(new Usage(row.storedBytes(), FinishedItem.indexBytes(row)));
         if (seen.exceeds(file.finished())) {
             throw Decoder.malformed("it has more finished work than it says");
         }
         plan.check().finished(row, plan.counter());
-        unsent.writeBytes(Encoder.bytes(out -> RowSchemas.ITEM.codec().write(out, row)));
+        return Encoder.bytes(out -> RowSchemas.ITEM.codec().write(out, row));
     }
 }

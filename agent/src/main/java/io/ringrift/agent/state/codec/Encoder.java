@@ -16,6 +16,9 @@ import java.util.zip.CRC32;
 public final class Encoder {
     private static final int PIECE = 8_192;
 
+    /** A few small fields usually follow a large one, and should not double the buffer. */
+    private static final int SLACK = 256;
+
     private final Optional<Sink> sink;
     private final Optional<DeferredBytes> later;
     private final CRC32 checksum = new CRC32();
@@ -145,7 +148,7 @@ public final class Encoder {
             flush();
         }
         if (length + more > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(length + more, buffer.length * 2));
+            buffer = Arrays.copyOf(buffer, Math.max(length + more + SLACK, buffer.length * 2));
         }
     }
 
