@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -37,6 +36,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -54,17 +54,25 @@ final class LoneFollower implements AutoCloseable {
     /** The log syncs only while this is complete. */
     volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
+    /** Entries are applied only while this is complete. */
+    volatile CompletableFuture<Void> applying = CompletableFuture.completedFuture(null);
+
     private final EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
     private final InetSocketAddress at;
     private final Path root;
 
     LoneFollower(Path root) throws IOException {
+        this(root, List.of(SELF, BEFORE, NOW));
+    }
+
+    /** @param voters none for a newcomer */
+    LoneFollower(Path root, List<String> voters) throws IOException {
         this.root = root;
         at = new InetSocketAddress("127.0.0.1", FreePorts.take(1).getFirst());
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), new Followers(), Followers.class);
         parameters.put(WireSettings.class.getName(), wire(SELF, at), WireSettings.class);
-        List<RaftPeer> peers = Stream.of(SELF, BEFORE, NOW)
+        List<RaftPeer> peers = voters.stream()
                 .map(id -> RaftPeer.newBuilder().setId(id).setAddress(id).build())
                 .toList();
         PeerHooks hooks = new PeerHooks() {
@@ -72,9 +80,14 @@ final class LoneFollower implements AutoCloseable {
             public void beforeSync() {
                 disk.join();
             }
+
+            @Override
+            public void applied(LogEntryProto entry, ReplicatedState state) {
+                applying.join();
+            }
         };
         server = RaftServer.newBuilder()
-                .setServerId(peers.getFirst().getId())
+                .setServerId(RaftPeerId.valueOf(SELF))
                 .setProperties(RaftSettings.of(RaftTimes.of(RaftProfile.DEFAULT), root))
                 .setParameters(parameters)
                 .setStateMachine(new PeerStateMachine(clock, () -> {}, failure -> {}, index -> {}, () -> {}, hooks))
@@ -143,6 +156,7 @@ final class LoneFollower implements AutoCloseable {
     @Override
     public void close() throws IOException {
         disk.complete(null);
+        applying.complete(null);
         server.close();
     }
 }

@@ -18,8 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +104,27 @@ class NewcomerTest {
         }
 
         assertThat(group.awaitLeader()).isEqualTo(informed);
+    }
+
+    @Test
+    void aNewcomerVotesOnlyOnceItHasReadItsSnapshot() throws Exception {
+        group.write(leader, new Command.PutKey("key", new byte[1], OptionalLong.empty()));
+        Peer leading = group.peers.get(leader);
+        leading.snapshot().toCompletableFuture().get();
+        Peer fourth = group.peer(FOURTH, PeerPlan.Way.JOIN);
+        group.peers.put(FOURTH, fourth);
+        StateMachine newcomer = group.divisions.get(FOURTH).getStateMachine();
+
+        // The snapshot cannot be read while this holds the state's lock.
+        CompletionStage<Void> added = fourth.read(locked -> {
+            CompletionStage<Void> change = leading.reconfigure(VOTERS, FOUR);
+            await().atMost(PATIENCE).until(() -> newcomer.getLifeCycleState() == LifeCycle.State.PAUSED);
+            await().during(Duration.ofSeconds(1))
+                    .until(() -> leading.report().voters().size() == VOTERS.size());
+            return change;
+        });
+
+        assertThat(added).succeedsWithin(PATIENCE);
     }
 
     /** Repeats the order at whoever leads, as the agents do. */

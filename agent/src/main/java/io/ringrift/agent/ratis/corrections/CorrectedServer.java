@@ -16,6 +16,7 @@ import org.apache.ratis.util.ProtoUtils;
 /** Passes other peers' requests to Ratis, with the corrections that each kind needs. They must come one at a time. */
 public final class CorrectedServer {
     private final RaftServer server;
+    private final ApplyBacklog backlog = new ApplyBacklog();
     private final TermSync terms = new TermSync();
     private final VoteDuringChange votes = new VoteDuringChange();
     private final RepeatedPreVote preVotes = new RepeatedPreVote(votes);
@@ -33,11 +34,14 @@ public final class CorrectedServer {
         preVotes.leaderHeard();
         CompletableFuture<AppendEntriesReplyProto> appended = RepeatedAppend.wouldDropVoters(division, request)
                 ? RepeatedAppend.confirm(division, request)
-                : TruncatingAppend.append(division, CommitLimit.apply(request));
+                : TruncatingAppend.append(division, CommitLimit.apply(EarlyStart.postpone(division, request)));
         return appended.thenCompose(reply -> {
             // If this request has raised the term, the reply still has the old one.
             terms.syncIfNew(division, Math.max(reply.getTerm(), request.getLeaderTerm()));
-            return StoredEntries.whenStored(reply, division.getRaftLog());
+            CompletableFuture<AppendEntriesReplyProto> stored = StoredEntries.whenStored(reply, division.getRaftLog());
+            return request.getEntriesCount() > 0 && reply.getServerReply().getSuccess()
+                    ? backlog.add(division, request.getEntriesList()).thenCompose(room -> stored)
+                    : stored;
         });
     }
 
