@@ -16,10 +16,11 @@ etcd_tls() {                                                    # sets ETCD_TLS 
 
 etcd_version() { echo "$("$RINGRIFT_BENCH_ETCD" --version | head -n 1), with TLS and otherwise its defaults"; }
 
-etcd_member() {                                                 # etcd_member N: starts one
-  local cluster=m0=https://127.0.0.1:29900,m1=https://127.0.0.1:29910,m2=https://127.0.0.1:29920
+ETCD_CLUSTER=m0=https://127.0.0.1:29900,m1=https://127.0.0.1:29910,m2=https://127.0.0.1:29920
+
+etcd_member() {                                                 # etcd_member N [OPTION...]: starts one
   etcd_tls
-  "$RINGRIFT_BENCH_ETCD" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error "${ETCD_TLS[@]}" \
+  "$RINGRIFT_BENCH_ETCD" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $ETCD_CLUSTER --log-level error "${ETCD_TLS[@]}" "${@:2}" \
     --listen-peer-urls "https://127.0.0.1:299${1}0" --initial-advertise-peer-urls "https://127.0.0.1:299${1}0" \
     --listen-client-urls "https://127.0.0.1:299${1}1" --advertise-client-urls "https://127.0.0.1:299${1}1" >"$DIR/etcd/m$1.log" 2>&1 &
   STARTED+=($!) ETCD_PIDS[$1]=$!

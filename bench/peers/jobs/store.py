@@ -16,18 +16,18 @@ from typing import Any
 TYPE = "job"
 
 
-class Agent:
-    def __init__(self, address: str) -> None:
-        self._connection = http.client.HTTPConnection(address, timeout=30)
+class JsonServer:
+    def __init__(self, connection: http.client.HTTPConnection, headers: dict[str, str]) -> None:
+        self._connection = connection
+        self._headers = headers
 
     def ask(self, method: str, path: str, body: object = None) -> Any:
         """Repeats the request until it succeeds."""
-        headers = {"Authorization": f"Bearer {os.environ['RINGRIFT_CLUSTER_AUTH_TOKEN']}"}
         data = None if body is None else json.dumps(body).encode()
         until, text = time.monotonic() + 60, b""
         while time.monotonic() < until:
             with suppress(OSError, http.client.HTTPException):
-                self._connection.request(method, path, data, headers)
+                self._connection.request(method, path, data, self._headers)
                 answer = self._connection.getresponse()
                 text = answer.read()
                 if answer.status < 300:
@@ -36,10 +36,16 @@ class Agent:
             time.sleep(0.005)
         raise SystemExit(f"{method} {path} keeps failing: {text!r}")
 
-    def work(self, count: int, size: int) -> int:
+
+class Agent(JsonServer):
+    def __init__(self, address: str) -> None:
+        token = os.environ["RINGRIFT_CLUSTER_AUTH_TOKEN"]
+        super().__init__(http.client.HTTPConnection(address, timeout=30), {"Authorization": f"Bearer {token}"})
+
+    def work(self, count: int, next_result: Callable[[], str]) -> int:
         items = self.ask("POST", "/work/claim", {"node_id": "w", "work_types": [TYPE], "max": count})["items"]
         reports = [
-            {"work_id": item["work_id"], "node_id": "w", "attempt": item["attempt"], "result": result(size)}
+            {"work_id": item["work_id"], "node_id": "w", "attempt": item["attempt"], "result": next_result()}
             for item in items
         ]
         if reports:
@@ -64,12 +70,20 @@ def timed(action: Callable[[], object]) -> float:
     return (time.perf_counter() - began) * 1000
 
 
+def await_condition(holds: Callable[[], bool]) -> None:
+    until = time.monotonic() + 300
+    while not holds():
+        if time.monotonic() > until:
+            raise SystemExit("a voter has not caught up in five minutes")
+        time.sleep(0.02)
+
+
 def fill(store: str, agent: Agent, first: str, end: str, size: str) -> None:
     began, epoch = time.monotonic(), agent.epoch()
     for start in range(int(first), int(end), 500):
         numbers = range(start, min(start + 500, int(end)))
         agent.ask("POST", "/work?if_exists=skip", [{"work_id": f"{TYPE}-{n}", "work_type": TYPE} for n in numbers])
-        while agent.work(max(1, min(32, 900_000 // int(size))), int(size)):
+        while agent.work(max(1, min(32, 900_000 // int(size))), lambda: result(int(size))):
             pass
     rate = (int(end) - int(first)) / (time.monotonic() - began)
     show(store, "jobs a second while it fills", rate)
@@ -100,7 +114,7 @@ def writes(store: str, agent: Agent, size: str) -> None:
 
     def job() -> None:
         item = agent.ask("POST", "/work", [{"work_type": TYPE}])["items"][0]
-        agent.work(1, int(size))
+        agent.work(1, lambda: result(int(size)))
         agent.ask("GET", f"/work/{item['work_id']}")
 
     epoch = agent.epoch()
@@ -118,14 +132,12 @@ def failover(store: str, agent: Agent, pid: str) -> None:
 
 
 def restart(store: str, agent: Agent) -> None:
-    def wait() -> None:
-        while True:
-            status = agent.ask("GET", "/raft/status")
-            if status["role"] == "follower" and status["leader"] and status["applied_index"] == status["commit_index"]:
-                return
-            time.sleep(0.02)
+    def has_caught_up() -> bool:
+        status = agent.ask("GET", "/raft/status")
+        follows = status["role"] == "follower" and status["leader"] is not None
+        return follows and status["applied_index"] == status["commit_index"]
 
-    show(store, "ms until a restarted voter has caught up", timed(wait))
+    show(store, "ms until a restarted voter has caught up", timed(lambda: await_condition(has_caught_up)))
 
 
 def memory(store: str, agent: Agent, pid: str) -> None:
