@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FileDamageTest {
-    private static final IOException PASSING = new FileNotFoundException("Too many open files");
+    private final IOException passing = new FileNotFoundException("Too many open files");
 
     private long nanos;
     private final FileDamage damage = new FileDamage(Path.of("finished-1.zip"), () -> nanos);
 
     private void checkFailing() {
         damage.check(List.of(1L), key -> {
-            throw PASSING;
+            throw passing;
         });
     }
 
@@ -24,14 +24,14 @@ class FileDamageTest {
     void aPassingFailureIsNoDamage() {
         damage.written();
 
-        assertThat(damage.failed(1, PASSING)).isFalse();
+        assertThat(damage.failed(1, passing)).isFalse();
         checkFailing();
         assertThat(damage.isAny()).isFalse();
 
         damage.check(List.of(1L), key -> {});
         assertThat(damage.isDue()).isFalse();
         nanos += FileDamage.PASSING.toNanos();
-        assertThat(damage.failed(1, PASSING)).isFalse();
+        assertThat(damage.failed(1, passing)).isFalse();
     }
 
     @Test
