@@ -49,6 +49,7 @@ class ArchitectureTest {
                     "io.ringrift.agent.faults..",
                     "io.ringrift.agent.disk..",
                     "io.ringrift.agent.relay..",
+                    "io.ringrift.agent.handover..",
                     "io.ringrift.agent.succession..",
                     "io.ringrift.agent.state..",
                     "io.ringrift.agent.output..",

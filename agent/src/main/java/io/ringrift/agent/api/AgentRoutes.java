@@ -6,6 +6,7 @@ import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.gateway.api.StateApi;
+import io.ringrift.agent.handover.io.ProgramService;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -59,6 +59,7 @@ final class AgentRoutes {
     private final Supplier<List<Fault>> faults;
     private final Route relay;
     private final SuccessionService succession;
+    private final ProgramService programs;
     private final Supplier<Optional<CpuUse>> cpu;
     private final Supplier<String> dataDirectory;
     private final Supplier<Optional<String>> storageProblem;
@@ -79,6 +80,7 @@ final class AgentRoutes {
         this.faults = dependencies.faults();
         this.relay = dependencies.relay().route();
         this.succession = dependencies.succession();
+        this.programs = dependencies.programs();
         this.cpu = dependencies.cpu();
         this.dataDirectory = dependencies.dataDirectory();
         this.storageProblem = dependencies.storageProblem();
@@ -165,7 +167,7 @@ final class AgentRoutes {
                                 "unfenced",
                                 lead.unfenced(),
                                 "program",
-                                succession.program().name().toLowerCase(Locale.ROOT)))
+                                programs.summary()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -6,6 +6,7 @@ import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.gateway.api.RaftApi;
 import io.ringrift.agent.gateway.api.StateApi;
+import io.ringrift.agent.handover.io.ProgramService;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;
@@ -14,6 +15,7 @@ import io.ringrift.agent.presence.io.PeerService;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.succession.io.LeaderTransfer;
 import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Context;
@@ -24,7 +26,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -43,7 +44,6 @@ public final class RestServer {
      * @param tls empty: plain HTTP everywhere
      * @param credential what changes must present
      * @param drain has this node hand leadership over and stand no more; done when another leads, or after two seconds
-     * @param bullyTransfer has Bully's leader hand over to that member; false if it cannot
      * @param knownPeer whether a literal address is that of a configured or known peer
      */
     public record Dependencies(
@@ -60,8 +60,9 @@ public final class RestServer {
             MessageHandler messages,
             SwimApi swim,
             Supplier<Future<Void>> drain,
-            Function<String, Future<Boolean>> bullyTransfer,
+            LeaderTransfer transfer,
             SuccessionService succession,
+            ProgramService programs,
             PeerService peers,
             StateApi state,
             OutputGateway output,

@@ -31,7 +31,8 @@ public record AgentConfig(
         Keep keep,
         Output output,
         Security security,
-        Logging logging) {
+        Logging logging,
+        boolean leaderFollowsPrograms) {
 
     /** One entry of {@code RINGRIFT_PEERS}. */
     public sealed interface Peer {

@@ -21,6 +21,8 @@ public record Fault(Kind kind, String member, Optional<String> peer, String mess
         /** The voter's answers are often late, unlike those of the other voters. */
         PACKET_LOSS,
         /** The voter cannot read some of its finished work. */
-        DAMAGED_RESULTS
+        DAMAGED_RESULTS,
+        /** The member leads, but its pod does not run all of the leader's code. */
+        LEADER_CODE_STOPPED
     }
 }

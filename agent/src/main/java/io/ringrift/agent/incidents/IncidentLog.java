@@ -57,8 +57,9 @@ public final class IncidentLog {
 
     /** A fault has begun. Those of pool members do not count. */
     public synchronized void faultBegan(Fault fault, AgentView view) {
-        // Damaged results say nothing about the protocols, and are found anew whenever Raft starts.
+        // Neither users' programs nor damaged results say anything about the protocols.
         if (fault.kind() != Fault.Kind.DAMAGED_RESULTS
+                && fault.kind() != Fault.Kind.LEADER_CODE_STOPPED
                 && view.members().stream()
                         .anyMatch(member -> member.nodeId().equals(fault.member())
                                 && member.pool().isEmpty())) {

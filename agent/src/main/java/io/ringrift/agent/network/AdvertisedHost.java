@@ -54,7 +54,8 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
                 config.keep(),
                 config.output(),
                 config.security(),
-                config.logging());
+                config.logging(),
+                config.leaderFollowsPrograms());
     }
 
     private static AdvertisedHost guessed(List<String> own) {

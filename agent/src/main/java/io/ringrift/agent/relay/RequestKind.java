@@ -8,7 +8,7 @@ public enum RequestKind {
     /** Only its sender repeats it after a change of path, because it must know that the first attempt may have applied. */
     STATE("/cluster/state"),
     LONG_POLL("/cluster/waits"),
-    REPEATABLE("/cluster/(messages|output|handover)"),
+    REPEATABLE("/cluster/(messages|output|handover|offer)"),
     /** These are sent with GET. */
     READ("/health/live|/leader|/raft/status"),
     /** Its answer may be a whole backup. */

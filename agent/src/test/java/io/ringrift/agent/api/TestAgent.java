@@ -24,6 +24,7 @@ import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.StorageGate;
 import io.ringrift.agent.gateway.admin.RaftOperations;
+import io.ringrift.agent.handover.io.ProgramService;
 import io.ringrift.agent.http.RouteTable;
 import io.ringrift.agent.http.connections.ConnectionGuard;
 import io.ringrift.agent.incidents.Incidents;
@@ -40,7 +41,8 @@ import io.ringrift.agent.relay.io.HealthChecks;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
-import io.ringrift.agent.succession.io.NoticeSender;
+import io.ringrift.agent.succession.io.LeaderTransfer;
+import io.ringrift.agent.succession.io.MemberMessenger;
 import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Context;
@@ -140,6 +142,10 @@ final class TestAgent implements AutoCloseable {
         var storage = new StorageGate(() -> view.get().config(), false, false);
         state = new StateGateway(vertx, view::get, now::get, raft.localLog(), peers(), "boot1", storage);
         Context loop = ((VertxInternal) vertx).createEventLoopContext();
+        var messenger = new MemberMessenger(loop, peers(), view::get);
+        var succession = new SuccessionService(loop, view::get, messenger, () -> {});
+        var operations = new RaftOperations(vertx, view::get, raft.localLog(), state, state, peers());
+        var transfer = new LeaderTransfer(view::get, succession, operations, _ -> Future.succeededFuture(false));
         dependencies = new RestServer.Dependencies(
                 view::get,
                 now::get,
@@ -154,12 +160,13 @@ final class TestAgent implements AutoCloseable {
                 setup.messages(),
                 SwimApi.off(),
                 Future::succeededFuture,
-                successor -> Future.succeededFuture(false),
-                new SuccessionService(loop, view::get, new NoticeSender(loop, peers(), view::get), () -> {}),
+                transfer,
+                succession,
+                new ProgramService(loop, view::get, now::get, messenger, transfer::to),
                 new PeerService(loop, now::get, "boot1", announcements::add),
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
-                new RaftOperations(vertx, view::get, raft.localLog(), state, state, peers()),
+                operations,
                 () -> Incidents.NONE,
                 List::of,
                 new RelayRoute(view::get, now::get, peers(), new HealthChecks(peers(), () -> true)),
@@ -339,7 +346,8 @@ final class TestAgent implements AutoCloseable {
                 AgentConfig.Keep.DEFAULT,
                 AgentConfig.Output.DEFAULT,
                 new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
-                new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO));
+                new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO),
+                true);
     }
 
     /** The same configuration on another address. */
@@ -361,7 +369,8 @@ final class TestAgent implements AutoCloseable {
                 config.keep(),
                 config.output(),
                 config.security(),
-                config.logging());
+                config.logging(),
+                true);
     }
 
     /** The same with nobody leading. */

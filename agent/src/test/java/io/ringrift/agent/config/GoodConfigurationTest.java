@@ -69,7 +69,8 @@ class GoodConfigurationTest {
                         AgentConfig.Keep.DEFAULT,
                         AgentConfig.Output.DEFAULT,
                         new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true),
-                        new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
+                        new Logging(LogFormat.TEXT, System.Logger.Level.INFO),
+                        true));
     }
 
     @Test
@@ -164,7 +165,8 @@ class GoodConfigurationTest {
                                 Optional.of(Path.of("/etc/tls")),
                                 Optional.empty(),
                                 true),
-                        new Logging(LogFormat.JSON, System.Logger.Level.WARNING)));
+                        new Logging(LogFormat.JSON, System.Logger.Level.WARNING),
+                        true));
     }
 
     @ParameterizedTest

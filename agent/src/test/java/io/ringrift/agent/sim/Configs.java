@@ -166,6 +166,7 @@ public record Configs(
                 AgentConfig.Keep.DEFAULT,
                 AgentConfig.Output.DEFAULT,
                 new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
-                new Logging(LogFormat.TEXT, System.Logger.Level.INFO));
+                new Logging(LogFormat.TEXT, System.Logger.Level.INFO),
+                true);
     }
 }

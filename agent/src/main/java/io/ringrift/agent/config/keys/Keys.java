@@ -192,6 +192,11 @@ public final class Keys {
             Values.oneOf(BullyQuorum.class),
             "majority",
             "Whether a Bully leader needs a majority of the configured members.");
+    public static final Key<Boolean> LEADER_FOLLOWS_PROGRAMS = Key.live(
+            "RINGRIFT_LEADER_FOLLOWS_PROGRAMS",
+            Values.BOOLEAN,
+            "true",
+            "Whether the leader hands over to a member that runs more of the programs that ask to lead.");
     public static final Key<Path> DATA_DIR = Key.fixed(
             "RINGRIFT_DATA_DIR",
             Values.WRITABLE_DIRECTORY,
@@ -299,6 +304,7 @@ public final class Keys {
             HTTP_FAILED_AFTER,
             BULLY_PRIORITY,
             BULLY_QUORUM,
+            LEADER_FOLLOWS_PROGRAMS,
             DATA_DIR,
             WORK_KEEP_COMPLETED,
             WORK_KEEP_FAILED,

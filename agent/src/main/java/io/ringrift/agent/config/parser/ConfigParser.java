@@ -79,7 +79,8 @@ final class ConfigParser {
                 new AgentConfig.Keep(settings.value(Keys.WORK_KEEP_COMPLETED), settings.value(Keys.WORK_KEEP_FAILED)),
                 new AgentConfig.Output(settings.value(Keys.WORK_OUTPUT_ENABLED), settings.value(Keys.WORK_OUTPUT_SIZE)),
                 security(),
-                new Logging(settings.value(Keys.LOG_FORMAT), settings.value(Keys.LOG_LEVEL)));
+                new Logging(settings.value(Keys.LOG_FORMAT), settings.value(Keys.LOG_LEVEL)),
+                settings.value(Keys.LEADER_FOLLOWS_PROGRAMS));
     }
 
     /** An unset flag follows the mode; a mode that needs what is switched off is an error. */

@@ -2,6 +2,7 @@ package io.ringrift.agent.runtime.disk;
 
 import io.ringrift.agent.config.Token;
 import io.ringrift.agent.disk.DiskProblem;
+import io.ringrift.agent.peers.MessageAttachment;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
  * Carries disk problems in the messages between agents, so that a healthy member can say why nobody is elected. They
  * are only shown, and decide nothing. Thread-safe.
  */
-public final class DiskProblems {
+public final class DiskProblems implements MessageAttachment {
     private static final String FIELD = "disk_problem";
     private static final int MAX_PEERS = 4;
 
@@ -26,7 +27,7 @@ public final class DiskProblems {
 
     private record Heard(DiskProblem problem, Duration at) {}
 
-    /** Adds this member's problem to an encoded message. */
+    @Override
     public JsonObject addTo(JsonObject message) {
         own.ifPresent(problem -> message.put(
                 FIELD,
@@ -38,7 +39,7 @@ public final class DiskProblems {
         return message;
     }
 
-    /** Notes the sender's problem, or that it has none. */
+    @Override
     public void readFrom(String sender, JsonObject message, Duration now) {
         if (!(message.getValue(FIELD) instanceof JsonObject said)) {
             peers.remove(sender);

@@ -3,13 +3,13 @@ package io.ringrift.agent.succession.io;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.LapsedLeaseQueue;
 import io.ringrift.agent.succession.LeadStatistics;
-import io.ringrift.agent.succession.ProgramWatch;
 import io.ringrift.agent.succession.Succession;
 import io.ringrift.agent.succession.Succession.Answer;
 import io.ringrift.agent.succession.Succession.Notice;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +20,8 @@ import java.util.function.Supplier;
 
 /** Runs {@link Succession}: feeds it the agent's view, holds each task's request until there is news, and sends notices. Thread-safe. */
 public final class SuccessionService {
+    public static final String NOTICE_PATH = "/cluster/handover";
+
     private static final long HOLD_MILLIS = 500;
 
     /** A client gives up 2 s after its last confirmation, so this time is taken from the outage that it survives. */
@@ -34,12 +36,11 @@ public final class SuccessionService {
 
     private final Context rest;
     private final Supplier<AgentView> view;
-    private final NoticeSender sender;
+    private final MemberMessenger sender;
     private final Runnable onUnfencedClient;
     private final LapsedLeaseQueue lease;
     private final Succession succession = new Succession();
     private final LeadStatistics statistics = new LeadStatistics();
-    private final ProgramWatch program = new ProgramWatch();
     private final Map<String, Poll> polls = new HashMap<>();
     private final AtomicInteger noticesInFlight = new AtomicInteger();
 
@@ -52,7 +53,8 @@ public final class SuccessionService {
     private record Poll(Duration arrived, Promise<HeldAnswer> reply) {}
 
     /** @param rest the context on which requests are answered */
-    public SuccessionService(Context rest, Supplier<AgentView> view, NoticeSender sender, Runnable onUnfencedClient) {
+    public SuccessionService(
+            Context rest, Supplier<AgentView> view, MemberMessenger sender, Runnable onUnfencedClient) {
         this.rest = rest;
         this.view = view;
         this.sender = sender;
@@ -75,7 +77,6 @@ public final class SuccessionService {
             return Optional.empty();
         }
         heard(Optional.of(id), now);
-        program.renewed(now);
         // A client that has sent another request no longer waits for the earlier one.
         answer(id, now);
         Poll poll = new Poll(now, Promise.promise());
@@ -108,15 +109,9 @@ public final class SuccessionService {
 
     /** See {@link Succession#heardUntracked}. */
     public synchronized void heardUntracked() {
-        AgentView present = view.get();
-        Duration now = present.now();
+        Duration now = view.get().now();
         succession.heardUntracked(now);
         heard(Optional.empty(), now);
-        program.polled(present.leadership().leader().equals(Optional.of(present.nodeId())), now);
-    }
-
-    public synchronized ProgramWatch.State program() {
-        return program.state(view.get().now());
     }
 
     public synchronized LeadStatistics.Report statistics() {
@@ -168,7 +163,7 @@ public final class SuccessionService {
     private void deliver(Notice notice, int attempts) {
         Future<Boolean> delivered = notice.successor().equals(view.get().nodeId())
                 ? Future.succeededFuture(inherit(notice.epoch(), notice.quietFor()))
-                : sender.send(notice);
+                : send(notice);
         delivered.onSuccess(done -> {
             if (done || attempts == 1) {
                 noticesInFlight.decrementAndGet();
@@ -176,6 +171,12 @@ public final class SuccessionService {
                 rest.owner().setTimer(RETRY_MILLIS, due -> deliver(notice, attempts - 1));
             }
         });
+    }
+
+    private Future<Boolean> send(Notice notice) {
+        JsonObject body = JsonObject.of(
+                "epoch", notice.epoch(), "quiet_ms", notice.quietFor().toMillis());
+        return sender.post(notice.successor(), NOTICE_PATH, body).map(true).otherwise(false);
     }
 
     private void tell(Duration now) {

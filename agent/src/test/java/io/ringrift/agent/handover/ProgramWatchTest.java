@@ -1,8 +1,8 @@
-package io.ringrift.agent.succession;
+package io.ringrift.agent.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.succession.ProgramWatch.State;
+import io.ringrift.agent.handover.ProgramWatch.State;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,24 +13,13 @@ class ProgramWatchTest {
     private Duration now = Duration.ZERO;
 
     @Test
-    void aTaskThatIsNotRenewedIsSilentAndLaterForgotten() {
-        assertThat(after(0)).isEqualTo(State.NONE);
-        poll(false, 1);
-        now = now.plusSeconds(1);
-        watch.renewed(now);
-
-        assertThat(after(3)).isEqualTo(State.ASKING);
-        assertThat(after(4)).isEqualTo(State.SILENT);
-        assertThat(after(600)).isEqualTo(State.NONE);
-    }
-
-    @Test
     void aProgramThatPollsEverySecondMayWorkBetweenTwoPolls() {
         poll(true, 1, 1, 1, 1, 1, 1);
 
         assertThat(after(3)).isEqualTo(State.ASKING);
-        assertThat(after(20)).isEqualTo(State.UNCLEAR);
-        assertThat(after(21)).isEqualTo(State.SILENT);
+        assertThat(after(30)).isEqualTo(State.UNCLEAR);
+        assertThat(after(31)).isEqualTo(State.SILENT);
+        assertThat(after(600)).isEqualTo(State.NONE);
     }
 
     @ParameterizedTest
@@ -56,7 +45,7 @@ class ProgramWatchTest {
     @Test
     void thePaceOfAStandbyDoesNotBindTheLeader() {
         poll(false, 1, 1, 1, 1, 1, 1);
-        assertThat(after(30)).isEqualTo(State.SILENT);
+        assertThat(after(31)).isEqualTo(State.SILENT);
 
         poll(true, 1);
         assertThat(after(300)).isEqualTo(State.UNCLEAR);

@@ -1,15 +1,15 @@
-package io.ringrift.agent.succession;
+package io.ringrift.agent.handover;
 
 import static io.ringrift.agent.time.Durations.max;
 import static io.ringrift.agent.time.Durations.min;
 
+import io.ringrift.agent.config.Token;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tells from its requests whether the program behind this agent still asks to lead, so that the operator can move a
- * leader whose code runs nowhere. A task must renew without a break. A program that polls has promised no pace, so it
- * is measured against its own. Pure, and not thread-safe.
+ * Tells whether a program that polls without a task still asks to lead. It has promised no pace, so it is measured
+ * against its own. Pure, and not thread-safe.
  */
 public final class ProgramWatch {
     /** A client asks twice a second, and stops its function after 2 s without an answer. */
@@ -25,7 +25,7 @@ public final class ProgramWatch {
     private static final int ENDED_AFTER_GAPS = 3;
 
     /** A program that polls may work between two polls. */
-    private static final Duration LONGEST_ACTION = Duration.ofSeconds(20);
+    private static final Duration LONGEST_ACTION = Duration.ofSeconds(30);
 
     /** Fewer polls, or a shorter burst of them, do not show how long the program pauses. */
     private static final int ENOUGH_POLLS = 3;
@@ -35,7 +35,7 @@ public final class ProgramWatch {
     /** A server may ask only while it starts, and must be judged by its containers afterwards. */
     private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-    public enum State {
+    public enum State implements Token {
         /** No program has asked, or it fell silent long ago. */
         NONE,
         ASKING,
@@ -46,7 +46,6 @@ public final class ProgramWatch {
         SILENT
     }
 
-    private Optional<Duration> renewed = Optional.empty();
     private Optional<Duration> polled = Optional.empty();
     private Optional<Duration> lastGap = Optional.empty();
 
@@ -58,12 +57,8 @@ public final class ProgramWatch {
     private Duration firstPoll = Duration.ZERO;
     private Duration longestGap = Duration.ZERO;
 
-    public void renewed(Duration now) {
-        renewed = Optional.of(now);
-    }
-
     /** @param leads whether this agent leads */
-    public void polled(boolean leads, Duration now) {
+    void polled(boolean leads, Duration now) {
         Duration gap = now.minus(polled.orElse(now));
         if (polled.isPresent()) {
             pace = Optional.of(min(gap, lastGap.orElse(gap)));
@@ -82,18 +77,8 @@ public final class ProgramWatch {
         polled = Optional.of(now);
     }
 
-    public State state(Duration now) {
-        State ofPolls = polled.map(last -> ofPolls(last, now.minus(last))).orElse(State.NONE);
-        if (renewed.isEmpty()) {
-            return ofPolls;
-        }
-        Duration silence = now.minus(renewed.get());
-        if (silence.compareTo(PROMPT) <= 0) {
-            return State.ASKING;
-        }
-        boolean polledSince =
-                polled.filter(last -> last.compareTo(renewed.get()) > 0).isPresent();
-        return polledSince || ofPolls == State.SLOW ? ofPolls : ended(silence);
+    State state(Duration now) {
+        return polled.map(last -> ofPolls(last, now.minus(last))).orElse(State.NONE);
     }
 
     private State ofPolls(Duration last, Duration silence) {

@@ -4,7 +4,6 @@ import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.peers.PeerTransport;
-import io.ringrift.agent.succession.Succession.Notice;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -13,10 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Sends a handover notice to another agent. A lost notice costs the successor time, and nothing else. */
-public final class NoticeSender {
-    public static final String PATH = "/cluster/handover";
-
+/** Sends the messages of a handover to another member. A lost one costs time, and nothing else. */
+public final class MemberMessenger {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Context context;
@@ -24,32 +21,29 @@ public final class NoticeSender {
     private final Supplier<AgentView> view;
 
     /** @param context the one on which the transport is used */
-    public NoticeSender(Context context, PeerTransport transport, Supplier<AgentView> view) {
+    public MemberMessenger(Context context, PeerTransport transport, Supplier<AgentView> view) {
         this.context = context;
         this.transport = transport;
         this.view = view;
     }
 
-    /** The result is false if another attempt may help. It never fails. */
-    Future<Boolean> send(Notice notice) {
+    /** Adds the cluster's name to the body. Fails unless the member accepts it in time. */
+    public Future<JsonObject> post(String nodeId, String path, JsonObject body) {
         AgentView now = view.get();
         Optional<Address> address = now.members().stream()
-                .filter(member -> member.nodeId().equals(notice.successor()))
+                .filter(member -> member.nodeId().equals(nodeId))
                 .findFirst()
                 .flatMap(Member::address)
                 .map(Address::of);
         if (address.isEmpty()) {
-            return Future.succeededFuture(false);
+            return Future.failedFuture("The address of " + nodeId + " is unknown.");
         }
-        JsonObject body = JsonObject.of(
-                "cluster", now.config().clusterName(),
-                "epoch", notice.epoch(),
-                "quiet_ms", notice.quietFor().toMillis());
-        Promise<Boolean> done = Promise.promise();
+        body.put("cluster", now.config().clusterName());
+        Promise<JsonObject> done = Promise.promise();
         context.runOnContext(here -> transport
-                .exchange(address.get(), PeerTransport.Ask.post(PATH, "application/json", body.toBuffer()), TIMEOUT)
-                .map(answer -> answer.status() / 100 == 2)
-                .otherwise(false)
+                .exchange(address.get(), PeerTransport.Ask.post(path, "application/json", body.toBuffer()), TIMEOUT)
+                .expecting(answer -> answer.status() == 200)
+                .map(answer -> answer.body().toJsonObject())
                 .onComplete(done));
         return done.future();
     }

@@ -1,0 +1,64 @@
+package io.ringrift.agent.handover.io;
+
+import io.ringrift.agent.handover.Attempts;
+import io.ringrift.agent.handover.ProgramReport;
+import io.ringrift.agent.handover.ProgramWatch;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The JSON of reports and attempts between agents. Whatever is missing or unknown counts as nothing. */
+final class ProgramJson {
+    private static final String REPORT = "programs";
+
+    private ProgramJson() {}
+
+    static JsonObject put(JsonObject message, ProgramReport report) {
+        return report.isEmpty()
+                ? message
+                : message.put(
+                        REPORT,
+                        JsonObject.of(
+                                "ready", report.ready(),
+                                "expected", report.expected(),
+                                "poller", report.poller().token(),
+                                "unchanged_s", report.unchangedFor().toSeconds()));
+    }
+
+    static ProgramReport report(JsonObject message) {
+        if (!(message.getValue(REPORT) instanceof JsonObject said)) {
+            return ProgramReport.NONE;
+        }
+        return new ProgramReport(
+                count(said.getValue("ready")),
+                count(said.getValue("expected")),
+                Stream.of(ProgramWatch.State.values())
+                        .filter(state -> state.token().equals(said.getValue("poller")))
+                        .findFirst()
+                        .orElse(ProgramWatch.State.NONE),
+                Duration.ofSeconds(count(said.getValue("unchanged_s"))));
+    }
+
+    static JsonObject put(JsonObject offer, Attempts attempts) {
+        return offer.put("failed", new JsonObject(new HashMap<>(attempts.failed())))
+                .put("ended", new JsonObject(new HashMap<>(attempts.ended())));
+    }
+
+    static Attempts attempts(JsonObject offer) {
+        return new Attempts(counts(offer.getValue("failed")), counts(offer.getValue("ended")));
+    }
+
+    private static Map<String, Integer> counts(Object value) {
+        Map<String, Integer> counts = new HashMap<>();
+        if (value instanceof JsonObject members) {
+            members.forEach(member -> counts.put(member.getKey(), count(member.getValue())));
+        }
+        return counts;
+    }
+
+    private static int count(Object value) {
+        return value instanceof Number number ? Math.clamp(number.longValue(), 0, Integer.MAX_VALUE - 1) : 0;
+    }
+}
