@@ -1,36 +1,47 @@
 package io.ringrift.agent.handover;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
- * How often each member has handed over in the present series of handovers. Each leader passes it to its successor.
+ * Who has handed over in the present series of handovers. Each leader passes this to its successor.
  *
- * @param failed by node id, because a function kept failing
- * @param ended by node id, because a program had ended
+ * @param handovers the members in the order in which they have, each with its last two times at most
+ * @param failed the members that have because a function kept failing
  */
-public record Attempts(Map<String, Integer> failed, Map<String, Integer> ended) {
-    public static final Attempts NONE = new Attempts(Map.of(), Map.of());
+public record Attempts(List<String> handovers, Set<String> failed) {
+    public static final Attempts NONE = new Attempts(List.of(), Set.of());
 
     /** Unlike a failure, one death does not show that leading is its cause. */
     private static final int DEATHS_PER_TRY = 2;
 
     public Attempts {
-        failed = Map.copyOf(failed);
-        ended = Map.copyOf(ended);
+        handovers = List.copyOf(handovers);
+        failed = Set.copyOf(failed);
     }
 
-    int count(String member, boolean failing) {
-        return (failing ? failed : ended).getOrDefault(member, 0);
+    /** It is lowest for the member that has waited longest for its turn. */
+    int recency(String member) {
+        return handovers.lastIndexOf(member);
     }
 
     boolean hasTried(String member, boolean failing) {
-        return count(member, failing) >= (failing ? 1 : DEATHS_PER_TRY);
+        return failing ? failed.contains(member) : Collections.frequency(handovers, member) >= DEATHS_PER_TRY;
     }
 
     Attempts plus(String member, boolean failing) {
-        Map<String, Integer> counts = new HashMap<>(failing ? failed : ended);
-        counts.merge(member, 1, Integer::sum);
-        return failing ? new Attempts(counts, ended) : new Attempts(failed, counts);
+        List<String> order = new ArrayList<>(handovers);
+        if (hasTried(member, false)) {
+            order.remove(member);
+        }
+        order.add(member);
+        Set<String> failures = new HashSet<>(failed);
+        if (failing) {
+            failures.add(member);
+        }
+        return new Attempts(order, failures);
     }
 }

@@ -52,9 +52,9 @@ final class HandoverPlanner {
                 .filter(member -> !skippedUntil.containsKey(member))
                 .min(Comparator.<String>comparingInt(
                                 member -> -reports.get(member).ready())
-                        .thenComparing(member -> own.failing() ? attempts.count(member, true) : 0)
+                        .thenComparing(member -> attempts.hasTried(member, own.failing()))
                         .thenComparing(member -> !view.voters().contains(member))
-                        .thenComparing(member -> attempts.count(member, false))
+                        .thenComparing(attempts::recency)
                         .thenComparing(Comparator.reverseOrder()))
                 .map(member -> new Handover(member, Handover.Cause.of(own), attempts.plus(view.self(), own.failing())));
     }

@@ -3,10 +3,11 @@ package io.ringrift.agent.handover.io;
 import io.ringrift.agent.handover.Attempts;
 import io.ringrift.agent.handover.ProgramReport;
 import io.ringrift.agent.handover.ProgramWatch;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The JSON of reports and attempts between agents. Whatever is missing or unknown counts as nothing. */
@@ -41,24 +42,23 @@ final class ProgramJson {
                 Duration.ofSeconds(count(said.getValue("unchanged_s"))));
     }
 
-    static JsonObject put(JsonObject offer, Attempts attempts) {
-        return offer.put("failed", new JsonObject(new HashMap<>(attempts.failed())))
-                .put("ended", new JsonObject(new HashMap<>(attempts.ended())));
+    static JsonObject offer(Attempts attempts) {
+        return JsonObject.of(
+                "handovers", new JsonArray(attempts.handovers()),
+                "failed", new JsonArray(List.copyOf(attempts.failed())));
     }
 
+    /** @param offer has been checked by its route */
     static Attempts attempts(JsonObject offer) {
-        return new Attempts(counts(offer.getValue("failed")), counts(offer.getValue("ended")));
+        return new Attempts(
+                members(offer.getJsonArray("handovers")), Set.copyOf(members(offer.getJsonArray("failed"))));
     }
 
-    private static Map<String, Integer> counts(Object value) {
-        Map<String, Integer> counts = new HashMap<>();
-        if (value instanceof JsonObject members) {
-            members.forEach(member -> counts.put(member.getKey(), count(member.getValue())));
-        }
-        return counts;
+    private static List<String> members(JsonArray nodeIds) {
+        return nodeIds.stream().map(String.class::cast).toList();
     }
 
     private static int count(Object value) {
-        return value instanceof Number number ? Math.clamp(number.longValue(), 0, Integer.MAX_VALUE - 1) : 0;
+        return value instanceof Number number ? Math.clamp(number.longValue(), 0, Integer.MAX_VALUE) : 0;
     }
 }

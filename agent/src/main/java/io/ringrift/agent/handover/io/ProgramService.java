@@ -7,10 +7,9 @@ import io.ringrift.agent.handover.Handover;
 import io.ringrift.agent.handover.Programs;
 import io.ringrift.agent.handover.Renewal;
 import io.ringrift.agent.handover.TaskEnd;
-import io.ringrift.agent.membership.Member;
-import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.peers.MessageAttachment;
 import io.ringrift.agent.succession.io.MemberMessenger;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -23,7 +22,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Runs {@link Programs}: feeds it requests, closed connections and reports, and carries out its handovers. Thread-safe. */
 public final class ProgramService implements MessageAttachment {
@@ -83,7 +81,8 @@ public final class ProgramService implements MessageAttachment {
     }
 
     public synchronized void polled() {
-        programs.polled(leads(view.get()), clock.get());
+        AgentView now = view.get();
+        programs.polled(now.leadership().leader().equals(Optional.of(now.nodeId())), clock.get());
     }
 
     /** See {@link Programs#summary}. */
@@ -123,15 +122,23 @@ public final class ProgramService implements MessageAttachment {
         plan().filter(_ -> !isHandingOver).ifPresent(handover -> {
             isHandingOver = true;
             messenger
-                    .post(handover.to(), OFFER_PATH, ProgramJson.put(new JsonObject(), handover.attempts()))
-                    .onComplete(answer -> rest.runOnContext(_ ->
-                            confirm(handover, answer.succeeded() ? Optional.of(answer.result()) : Optional.empty())));
+                    .post(handover.to(), OFFER_PATH, ProgramJson.offer(handover.attempts()))
+                    .onComplete(answer -> rest.runOnContext(_ -> confirm(handover, answer)));
         });
     }
 
-    private synchronized void confirm(Handover offered, Optional<JsonObject> answer) {
+    private synchronized void confirm(Handover offered, AsyncResult<JsonObject> answer) {
         String to = offered.to();
-        answer.ifPresentOrElse(said -> readFrom(to, said, clock.get()), () -> programs.declined(to, clock.get()));
+        if (answer.succeeded()) {
+            readFrom(to, answer.result(), clock.get());
+        } else {
+            log.log(
+                    Level.INFO,
+                    "[Agent] {0} cannot take over: {1}",
+                    to,
+                    answer.cause().getMessage());
+            programs.declined(to, clock.get());
+        }
         isHandingOver = plan().filter(handover -> handover.to().equals(to)).isPresent();
         if (isHandingOver) {
             log.log(
@@ -152,28 +159,6 @@ public final class ProgramService implements MessageAttachment {
     }
 
     private Optional<Handover> plan() {
-        AgentView now = view.get();
-        Set<String> members = !leads(now)
-                ? Set.of()
-                : now.members().stream()
-                        .filter(member -> member.state() == MemberState.ALIVE
-                                && member.pool().isEmpty())
-                        .map(Member::nodeId)
-                        .filter(member -> !member.equals(now.nodeId()))
-                        .collect(Collectors.toSet());
-        boolean mayHandOver = now.mayAct() && !now.draining() && now.config().leaderFollowsPrograms();
-        return programs.tick(
-                new Candidates(
-                        now.nodeId(),
-                        leads(now),
-                        mayHandOver,
-                        members,
-                        Set.copyOf(now.voters()),
-                        now.leadership().isByRaft()),
-                clock.get());
-    }
-
-    private static boolean leads(AgentView now) {
-        return now.leadership().leader().equals(Optional.of(now.nodeId()));
+        return programs.tick(Candidates.of(view.get()), clock.get());
     }
 }

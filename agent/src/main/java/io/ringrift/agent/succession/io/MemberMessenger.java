@@ -42,8 +42,9 @@ public final class MemberMessenger {
         Promise<JsonObject> done = Promise.promise();
         context.runOnContext(here -> transport
                 .exchange(address.get(), PeerTransport.Ask.post(path, "application/json", body.toBuffer()), TIMEOUT)
-                .expecting(answer -> answer.status() == 200)
-                .map(answer -> answer.body().toJsonObject())
+                .compose(answer -> answer.status() == 200
+                        ? Future.succeededFuture(answer.body().toJsonObject())
+                        : Future.<JsonObject>failedFuture("It has answered with status " + answer.status() + "."))
                 .onComplete(done));
         return done.future();
     }
