@@ -123,6 +123,14 @@ def python_raises() -> None:
     lead(start)
 
 
+def python_keeps_failing() -> None:
+    def start(cluster: ringrift.Client) -> None:
+        leading(cluster).work(0.3)
+        raise OSError("The disk is full.")
+
+    lead(start)
+
+
 def python_sleeps() -> None:
     """A thread writes in place of the sleeping function, until `on_stop`."""
     stops: list[threading.Event] = []

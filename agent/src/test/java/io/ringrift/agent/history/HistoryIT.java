@@ -67,6 +67,12 @@ class HistoryIT {
         runPrograms(300);
     }
 
+    @Tag("long")
+    @Test
+    void programsBesideAgentsOfTheLastRelease() throws Exception {
+        runPrograms(240, "--beside", ReleasedVersion.agentJar().toString(), "--shapes", "python_loop,command_lead");
+    }
+
     /** Once down through the stages; {@code -Dringrift.upgrades=2} goes up again, so that each stage sees both directions. */
     @Tag("long")
     @Test

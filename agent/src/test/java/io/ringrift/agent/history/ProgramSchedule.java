@@ -28,14 +28,19 @@ final class ProgramSchedule {
     private final SplittableRandom random;
     private final Counts counts;
     private final PlannedChanges changes;
+    private final boolean allFollowPrograms;
+    private int programFaults;
 
+    /** @param allFollowPrograms no agent is of a release that leaves its programs to the operator */
     ProgramSchedule(
             HistoryCluster cluster,
             Namespaces networks,
             ProgramPods pods,
             SplittableRandom random,
             Counts counts,
-            PlannedChanges changes) {
+            PlannedChanges changes,
+            boolean allFollowPrograms) {
+        this.allFollowPrograms = allFollowPrograms;
         this.cluster = cluster;
         this.networks = networks;
         this.pods = pods;
@@ -56,6 +61,8 @@ final class ProgramSchedule {
             if (random.nextBoolean()) {
                 changeStage();
             }
+            breakProgram();
+            awaitWork();
             for (int faults = 1 + random.nextInt(3); faults > 0; faults--) {
                 fault();
                 sleep(random.nextInt(2_000));
@@ -126,6 +133,45 @@ final class ProgramSchedule {
                 pods.report(
                         "stopped at %d ms (%s): %s".formatted(pods.elapsed().toMillis(), step, before.orElse(null)));
             }
+        }
+    }
+
+    /** The leader's program dies, freezes or keeps failing, in turn. It is repaired once another member works. */
+    private void breakProgram() {
+        String node = workingNode(Guard.LEAD);
+        Container working = pods.container(Guard.LEAD, node);
+        Shape shape = working.shape();
+        int kind = programFaults++ % 3;
+        switch (kind) {
+            case 0 -> {
+                begin("dead program", "");
+                working.close();
+            }
+            case 1 -> {
+                begin("frozen program", "", Guard.LEAD);
+                working.signal("STOP");
+            }
+            default -> {
+                begin("failing program", "");
+                working.run(Shape.PYTHON_KEEPS_FAILING);
+            }
+        }
+        if (random.nextBoolean()) {
+            sleep(random.nextInt(4_000));
+            counts.fault("change of stage beside a broken program");
+            changes.goTo(cluster.stage() == 4 ? random.nextInt(3) : 4, Optional.empty());
+        }
+        await(() -> !workingNode(Guard.LEAD).equals(node));
+        // After failures in every candidate, the leader rightly stays.
+        if (allFollowPrograms && workingNode(Guard.LEAD).equals(node) && (kind < 2 || programFaults == 3)) {
+            pods.report("the code of %s on %s has not moved at %s".formatted(shape, node, pods.elapsed()));
+        }
+        if (kind == 1) {
+            working.signal("CONT");
+            sleep(RESUME_MILLIS);
+        } else {
+            working.run(shape);
+            await(working::isConnected);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ringrift.agent.sim;
 
+import io.ringrift.agent.handover.Renewal;
+import io.ringrift.agent.handover.TaskEnd;
 import io.ringrift.agent.succession.Succession;
 import io.ringrift.agent.succession.Succession.Answer;
 import io.ringrift.agent.succession.Succession.Notice;
@@ -13,6 +15,7 @@ import java.util.SplittableRandom;
 /**
  * Gives each simulated agent a {@link Succession} and a program that calls {@code lead}, and fails if two functions
  * overlap. A program goes on while its agent is frozen or down. Answers and notices are delayed or lost.
+ * Programs can die, freeze and keep failing.
  */
 final class LeadPrograms {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -27,6 +30,7 @@ final class LeadPrograms {
     /** If present, each pod has two programs that share this name. A name needs a client that registers. */
     private final Optional<String> name;
 
+    private final SimulatedHandover handover;
     private int earlyStarts;
     private int stops;
 
@@ -35,6 +39,13 @@ final class LeadPrograms {
         RELEASES,
         GOES_SILENT,
         UNTRACKED
+    }
+
+    private enum Trouble {
+        NONE,
+        DEAD,
+        FROZEN,
+        FAILING
     }
 
     private enum State {
@@ -54,14 +65,32 @@ final class LeadPrograms {
         for (int copies = name.isPresent() ? 2 : 1; copies > 0; copies--) {
             agents.forEach(agent -> programs.add(new Program(agent)));
         }
+        handover = new SimulatedHandover(simulation, this::latency);
         programs.forEach(program -> simulation.after(upTo(POLL), program::poll));
         simulation.check =
                 simulation.check.andThen(node -> agents.get(node.index).observe());
     }
 
+    /** From now on, these agents hand over for their programs. */
+    void followedBy(List<Simulation.Node> nodes) {
+        nodes.forEach(handover::start);
+    }
+
+    int handovers() {
+        return handover.handovers();
+    }
+
+    /** Makes the programs of this node die, freeze or keep failing for that time. */
+    void breakAt(Simulation.Node node, Duration time) {
+        Trouble trouble = Trouble.values()[1 + random.nextInt(3)];
+        programs.stream()
+                .filter(program -> program.node.index == node.index && program.trouble == Trouble.NONE)
+                .forEach(program -> program.suffer(trouble, time));
+    }
+
     boolean oneRuns() {
         return programs.stream()
-                        .filter(program -> program.task.state == State.RUNNING)
+                        .filter(program -> program.task.state == State.RUNNING && program.trouble == Trouble.NONE)
                         .count()
                 == 1;
     }
@@ -142,16 +171,35 @@ final class LeadPrograms {
         private final Agent agent;
         private final Simulation.Node node;
         private Task task = new Task();
+        private Trouble trouble = Trouble.NONE;
 
         Program(Agent agent) {
             this.agent = agent;
             node = agent.node;
         }
 
+        void suffer(Trouble next, Duration time) {
+            trouble = next;
+            simulation.after(time, () -> {
+                trouble = Trouble.NONE;
+                // A frozen function does nothing, and its client stops it before it goes on.
+                if (next == Trouble.FROZEN && task.state == State.RUNNING && !task.tenure.mayRun(clock())) {
+                    end(task);
+                }
+            });
+            if (next == Trouble.DEAD) {
+                abandon(task, false);
+            }
+        }
+
+        private boolean isHalted() {
+            return trouble == Trouble.DEAD || trouble == Trouble.FROZEN;
+        }
+
         void poll() {
             simulation.after(POLL, this::poll);
             act();
-            if (task.awaitsAnswer || !agent.observe()) {
+            if (isHalted() || task.awaitsAnswer || !agent.observe()) {
                 return;
             }
             Task asking = task;
@@ -170,6 +218,8 @@ final class LeadPrograms {
         }
 
         private Answer ask() {
+            boolean fails = trouble == Trouble.FAILING && task.state == State.RUNNING;
+            handover.at(node).renewed(new Renewal(task.id, name, fails, task), node.clock());
             if (task.kind == Kind.UNTRACKED) {
                 agent.succession.heardUntracked(node.clock());
                 var seen = node.leadership();
@@ -180,21 +230,25 @@ final class LeadPrograms {
         }
 
         private void act() {
+            if (isHalted()) {
+                return;
+            }
             boolean mayRun = task.tenure.mayRun(clock());
             if (task.state == State.WAITING && mayRun) {
                 start();
             } else if (task.state == State.WAITING && task.tenure.isSuperseded()) {
-                end();
+                end(task);
             } else if (task.state == State.RUNNING && !mayRun) {
                 task.state = State.STOPPING;
                 stops++;
-                simulation.after(random.nextBoolean() ? grace : upTo(grace), this::end);
+                Task stopping = task;
+                simulation.after(random.nextBoolean() ? grace : upTo(grace), () -> end(stopping));
             }
         }
 
         private void start() {
             for (Program other : programs) {
-                if (other.task.state != State.WAITING && !twoMayLead) {
+                if (other.task.state != State.WAITING && !other.hasLapsedWhileFrozen() && !twoMayLead) {
                     throw new AssertionError("at %s with a grace of %s, the function starts on %s while it is %s on %s"
                             .formatted(simulation.now(), grace, node.id, other.task.state, other.node.id));
                 }
@@ -203,10 +257,25 @@ final class LeadPrograms {
             earlyStarts += task.withoutNotices.mayRun(clock()) ? 0 : 1;
         }
 
-        private void end() {
-            if (task.kind == Kind.RELEASES && agent.observe()) {
-                agent.succession.release(task.id, node.clock());
-                agent.observe();
+        /** A shorter freeze is no excuse, because the function would go on. */
+        private boolean hasLapsedWhileFrozen() {
+            return trouble == Trouble.FROZEN && !task.tenure.mayRun(clock());
+        }
+
+        private void end(Task ended) {
+            if (ended.equals(task)) {
+                abandon(ended, ended.kind == Kind.RELEASES);
+            }
+        }
+
+        private void abandon(Task ended, boolean releases) {
+            if (agent.observe()) {
+                handover.at(node).closed(ended, node.clock());
+                if (releases) {
+                    handover.at(node).released(ended.id, TaskEnd.FINISHED, node.clock());
+                    agent.succession.release(ended.id, node.clock());
+                    agent.observe();
+                }
             }
             task = new Task();
         }

@@ -3,12 +3,14 @@ package io.ringrift.agent.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The election simulation with fewer faults and many handovers, so that functions run and notices are sent. Repeat a
+ * The election simulation with fewer faults and many handovers, so that functions run and notices are sent. Programs
+ * break too, and in every third schedule one agent is of a release that does not follow them. Repeat a
  * failure with {@code -Dringrift.sim.seed=N}.
  */
 @Tag("simulation")
@@ -17,6 +19,8 @@ class SuccessionSimulationTest {
     private static final int SEEDS = Integer.getInteger("ringrift.sim.hybrid.seeds", 10_000) / 20;
     private static final int HANDOVERS = 30;
 
+    private record Counts(int earlyStarts, int handovers) {}
+
     @Test
     void functionsNeverOverlapAndOneRunsAfterTheFaults() {
         Long only = Long.getLong("ringrift.sim.seed");
@@ -24,19 +28,26 @@ class SuccessionSimulationTest {
             run(only);
             return;
         }
-        long earlyStarts = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+        List<Counts> runs = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
                 .parallel()
-                .map(SuccessionSimulationTest::run)
-                .sum();
-        assertThat(earlyStarts).as("starts that a notice has allowed").isGreaterThan(SEEDS);
+                .mapToObj(SuccessionSimulationTest::run)
+                .toList();
+        assertThat(runs.stream().mapToInt(Counts::earlyStarts).sum())
+                .as("starts that a notice has allowed")
+                .isGreaterThan(SEEDS);
+        assertThat(runs.stream().mapToInt(Counts::handovers).sum())
+                .as("handovers for programs")
+                .isGreaterThan(SEEDS);
     }
 
-    private static long run(long seed) {
+    private static Counts run(long seed) {
         Simulation simulation = new Simulation(seed, seed % 4 == 0 ? 5 : 3);
         Stages stages = Stages.of(simulation);
         Safety safety = new Safety(simulation, stages.leavesBehind());
         simulation.check = safety::check;
         LeadPrograms programs = new LeadPrograms(simulation, stages.leavesBehind());
+        boolean isMixed = seed % 3 == 0;
+        programs.followedBy(simulation.nodes.subList(isMixed ? 1 : 0, simulation.nodes.size()));
         Chaos chaos = new Chaos(simulation, safety, Duration.ofSeconds(15));
         try {
             stages.begin();
@@ -45,6 +56,12 @@ class SuccessionSimulationTest {
                 int longestMillis = simulation.random.nextBoolean() ? 1_000 : 9_000;
                 simulation.runFor(Duration.ofMillis(simulation.random.nextInt(longestMillis)));
                 handOver(simulation);
+                if (i % 4 == 0) {
+                    simulation.runFor(Duration.ofMillis(simulation.random.nextInt(9_000)));
+                    Duration lasting = Duration.ofMillis(simulation.random.nextInt(25_000));
+                    simulation.acting().forEach(leader -> programs.breakAt(leader, lasting));
+                    simulation.runFor(lasting.dividedBy(2));
+                }
             }
             stages.end();
             chaos.mend();
@@ -52,17 +69,11 @@ class SuccessionSimulationTest {
         } catch (RuntimeException | AssertionError failure) {
             throw new AssertionError("seed " + seed + " (" + stages + ")", failure);
         }
-        return programs.earlyStarts();
+        return new Counts(programs.earlyStarts(), programs.handovers());
     }
 
     private static void handOver(Simulation simulation) {
         Simulation.Node successor = simulation.nodes.get(simulation.random.nextInt(simulation.nodes.size()));
-        for (Simulation.Node leader : simulation.acting()) {
-            if (simulation.raft.acts(leader) > 0) {
-                simulation.raft.stand(successor);
-            } else if (!leader.isFrozen() && leader.index != successor.index) {
-                simulation.transfer(leader, successor.id);
-            }
-        }
+        simulation.acting().forEach(leader -> SimulatedHandover.transfer(simulation, leader, successor));
     }
 }

@@ -48,6 +48,10 @@ public final class Container implements AutoCloseable {
         }
     }
 
+    public synchronized Shape shape() {
+        return shape;
+    }
+
     public synchronized void restart() {
         run(shape);
     }

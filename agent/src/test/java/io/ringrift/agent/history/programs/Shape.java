@@ -22,6 +22,8 @@ public enum Shape {
     PYTHON_WAIT_FOR,
     PYTHON_LOGGING,
     PYTHON_STALL,
+    /** This is a fault, and so has no turn among the others. */
+    PYTHON_KEEPS_FAILING,
     JAVA_LOOP,
     JAVA_EXECUTOR,
     JAVA_SUBPROCESS,
@@ -35,7 +37,9 @@ public enum Shape {
     COMMAND_LOCK;
 
     public static List<Shape> under(Guard guard) {
-        return Arrays.stream(values()).filter(shape -> shape.guard() == guard).toList();
+        return Arrays.stream(values())
+                .filter(shape -> shape.guard() == guard && shape != PYTHON_KEEPS_FAILING)
+                .toList();
     }
 
     public Guard guard() {

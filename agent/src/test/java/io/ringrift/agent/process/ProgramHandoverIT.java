@@ -1,0 +1,216 @@
+package io.ringrift.agent.process;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents as processes follow programs that lead over plain HTTP, without an operator. */
+class ProgramHandoverIT {
+    /** Requests from this address count as those of another pod. */
+    private static final String STRANGER = "127.0.0.6";
+
+    private static final String LOOPBACK = "127.0.0.1";
+
+    private final List<Program> programs = new ArrayList<>();
+    private AgentCluster cluster;
+    private int generation;
+
+    @TempDir
+    private Path root;
+
+    @AfterEach
+    void end() {
+        programs.forEach(Program::kill);
+        cluster.close();
+    }
+
+    @Test
+    void theLeaderFollowsItsProgramsUnderBothProtocols() {
+        start(3);
+        Map<String, Program> tasks = new HashMap<>();
+        cluster.agents().forEach(agent -> tasks.put(agent.nodeId(), renewing(agent, "")));
+        cluster.agents().forEach(agent -> polling(agent, LOOPBACK, "&task=t&name=second"));
+        String first = leader();
+        awaitAsking();
+
+        tasks.get(first).kill();
+        String second = awaitOtherThan(first);
+        configure("RINGRIFT_CONSENSUS_MODE", "raft");
+        cluster.awaitRaft(cluster.agents());
+        tasks.get(leader()).failure = "Lead-Failure: error\r\n";
+
+        assertThat(awaitOtherThan(second)).isNotEqualTo(first);
+        assertThat(cluster.agent(first).output()).contains("hands over to " + second + ", because a program");
+    }
+
+    @Test
+    void codeThatRunsNowhereIsAFaultAndNoIncident() {
+        start(2);
+        AgentProcess leader = cluster.agent(leader());
+        AgentProcess standby = cluster.agent(leader.nodeId().equals("n-0") ? "n-1" : "n-0");
+        Program task = renewing(leader, "");
+        polling(standby, STRANGER, "&task=t&name=x");
+        polling(standby, STRANGER, "");
+        await().until(() -> program(leader).equals("asking"));
+
+        task.kill();
+
+        await().atMost(AgentCluster.PATIENCE)
+                .untilAsserted(() -> assertThat(leader.text("/metrics").orElseThrow())
+                        .contains("ringrift_fault{kind=\"leader-code-stopped\",member=\"" + leader.nodeId()));
+        assertThat(leader()).isEqualTo(leader.nodeId());
+        assertThat(program(standby)).isEqualTo("none");
+        assertThat(leader.get("/status")
+                        .orElseThrow()
+                        .getJsonObject("incidents")
+                        .getInteger("count"))
+                .isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aProgramThatKeepsNoConnectionMayStallButNotDie() {
+        start(2);
+        String first = leader();
+        Map<String, Program> tasks = new HashMap<>();
+        cluster.agents().forEach(agent -> tasks.put(agent.nodeId(), renewing(agent, "Connection: close\r\n")));
+        awaitAsking();
+
+        tasks.get(first).frozen = true;
+        await().during(Duration.ofSeconds(8)).atMost(Duration.ofSeconds(9)).until(() -> leader().equals(first));
+        tasks.get(first).frozen = false;
+        int answers = tasks.get(first).answers;
+        await().until(() -> tasks.get(first).answers > answers + 1);
+        tasks.get(first).kill();
+
+        await().atMost(Duration.ofSeconds(5)).until(() -> !leader().equals(first));
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderThatNeedsOnlyItsAgentStays() {
+        start(2);
+        configure("RINGRIFT_LEADER_FOLLOWS_PROGRAMS", "false");
+        String first = leader();
+        Map<String, Program> tasks = new HashMap<>();
+        cluster.agents().forEach(agent -> tasks.put(agent.nodeId(), renewing(agent, "")));
+        awaitAsking();
+
+        tasks.get(first).kill();
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() -> cluster.agent(first).output().contains("code does not run"));
+        assertThat(leader()).isEqualTo(first);
+
+        configure("RINGRIFT_LEADER_FOLLOWS_PROGRAMS", "true");
+        awaitOtherThan(first);
+    }
+
+    private void start(int size) {
+        cluster = new AgentCluster(root, size, Map.of("RAFT_VOTERS", size == 3 ? "n-0,n-1,n-2" : "n-0,n-1")).start();
+        cluster.awaitLeader();
+    }
+
+    private void configure(String key, String value) {
+        String document = JsonObject.of("generation", ++generation, "keys", JsonObject.of(key, value))
+                .encode();
+        cluster.agents()
+                .forEach(
+                        agent -> new StateClient(agent).put("/config", document).expect(200));
+    }
+
+    private String leader() {
+        return cluster.awaitLeader().getString("leader");
+    }
+
+    private String awaitOtherThan(String former) {
+        return await().atMost(AgentCluster.PATIENCE).until(this::leader, leader -> !leader.equals(former));
+    }
+
+    private void awaitAsking() {
+        await().atMost(AgentCluster.PATIENCE).until(() -> programs.stream().allMatch(each -> each.answers > 1));
+    }
+
+    private static String program(AgentProcess agent) {
+        return agent.get("/status").orElseThrow().getJsonObject("lead").getString("program");
+    }
+
+    private Program renewing(AgentProcess agent, String headers) {
+        String line = "POST /leader/tasks/" + UUID.randomUUID() + "/renew";
+        return new Program(agent, LOOPBACK, line, headers, "{\"grace_ms\": 5000, \"name\": \"first\"}");
+    }
+
+    private Program polling(AgentProcess agent, String from, String query) {
+        return new Program(agent, from, "GET /leader?lead=true" + query, "", "");
+    }
+
+    /** Sends one request again and again. It has its own socket, so that a test decides when that closes. */
+    private final class Program {
+        volatile String failure = "";
+        volatile boolean frozen;
+        volatile int answers;
+        private final Thread thread;
+
+        Program(AgentProcess agent, String from, String line, String headers, String body) {
+            programs.add(this);
+            String head = "%s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n%s"
+                    .formatted(line, body.length(), headers);
+            thread = Thread.ofVirtual().unstarted(() -> {
+                while (!Thread.currentThread().isInterrupted()) {
+                    ask(agent.port(), from, head, body);
+                }
+            });
+            thread.start();
+        }
+
+        private void ask(int port, String from, String head, String body) {
+            try (Socket socket = new Socket(LOOPBACK, port, InetAddress.getByName(from), 0)) {
+                var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+                do {
+                    socket.getOutputStream().write((head + failure + "\r\n" + body).getBytes(US_ASCII));
+                    read(in);
+                    while (frozen && !Thread.currentThread().isInterrupted()) {
+                        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                    }
+                    LockSupport.parkNanos(
+                            Duration.ofMillis(body.isEmpty() ? 500 : 0).toNanos());
+                } while (!head.contains("close"));
+            } catch (IOException killed) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private void read(BufferedReader in) throws IOException {
+            assertThat(in.readLine()).contains("200");
+            long length = 0;
+            for (String header = in.readLine(); !header.isEmpty(); header = in.readLine()) {
+                length = header.startsWith("content-length") ? Long.parseLong(header.split(" ", 2)[1]) : length;
+            }
+            assertThat(in.skip(length)).isEqualTo(length);
+            answers = answers + 1;
+        }
+
+        /** An interrupt closes the socket of a virtual thread. */
+        void kill() {
+            thread.interrupt();
+        }
+    }
+}
