@@ -1,4 +1,5 @@
 // A program that leads by client-go's Lease election with its usual timings, and notes when its function starts and ends.
+// SIGUSR1 makes the function fail.
 // It is a module of its own, so that the other benchmarks do not compile client-go.
 package main
 
@@ -29,6 +30,8 @@ func main() {
 	}
 	terminated, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
+	failed := make(chan os.Signal, 1)
+	signal.Notify(failed, syscall.SIGUSR1)
 	// The election ends only after the function has, as client-go demands of those who release the Lease.
 	election, end := context.WithCancel(context.Background())
 	defer end()
@@ -45,7 +48,12 @@ func main() {
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(context.Context) {
 				note("start")
-				<-terminated.Done()
+				select {
+				case <-terminated.Done():
+				case <-failed:
+					// A function that only returned would keep the Lease for ever.
+					log.Fatal("the disk is full")
+				}
 				note("end")
 				end()
 			},

@@ -1,10 +1,18 @@
-"""A program that leads by RingRift, and notes when its function starts and ends. Its argument is `default` or `fenced`."""
+"""A program that leads by RingRift, and notes when its function starts and ends.
+
+Its argument is `default` or `fenced`. After SIGUSR1, its function always fails.
+"""
 
 import os
+import signal
 import sys
+import threading
 import time
 
 import ringrift
+
+broken = threading.Event()
+signal.signal(signal.SIGUSR1, lambda *_: broken.set())
 
 
 def note(event: str) -> None:
@@ -12,12 +20,14 @@ def note(event: str) -> None:
 
 
 def start(cluster: ringrift.Client) -> None:
-    try:
-        note("start")
-        while True:
-            time.sleep(0.05)
-    finally:
-        note("end")
+    if not broken.is_set():
+        try:
+            note("start")
+            while not broken.is_set():
+                time.sleep(0.05)
+        finally:
+            note("end")
+    raise OSError("The disk is full.")
 
 
 ringrift.Client().lead(start, fenced=sys.argv[1] == "fenced", release_on_return=True)
