@@ -3,6 +3,7 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.ringrift.client.Leadership;
 import io.ringrift.client.RingRift;
 import java.nio.file.Path;
@@ -66,6 +67,31 @@ class HeadlineTimesIT {
                     .as("the median seconds until %s", event)
                     .isLessThan(limit);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void theFunctionOfAnEndedProgramRunsElsewhereInTime(int stage) {
+        try (var cluster = new AgentCluster(root, 3, defaultsAt(stage)).start()) {
+            Set<AgentProcess> running = ConcurrentHashMap.newKeySet();
+            Map<AgentProcess, Leadership> programs = new HashMap<>();
+            cluster.agents().forEach(agent -> programs.put(agent, lead(agent, running)));
+            try {
+                for (int round = 0; round < 2; round++) {
+                    await().during(Duration.ofSeconds(3)).atMost(AgentCluster.PATIENCE).until(() -> running.size() == 1);
+                    AgentProcess leader = running.iterator().next();
+                    long began = System.nanoTime();
+
+                    // Without a release, the agent sees only the connection's end, as after a kill.
+                    programs.get(leader).close();
+
+                    await().atMost(Duration.ofSeconds(10)).until(() -> running.size() == 1 && !running.contains(leader));
+                    System.out.printf("stage %d, an ended program: %s%n", stage, SwimCluster.since(began));
+                }
+            } finally {
+                programs.values().forEach(Leadership::close);
+            }
+        }
     }
 
     private static Map<String, String> defaultsAt(int stage) {
