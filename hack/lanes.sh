@@ -37,7 +37,7 @@ pods-oldest      alone  jars kube helm prometheus
 '
 QUICK_LANES='lint-page unit python-unit smoke operator-smoke plugin'
 CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit unit-slow python-unit plugin'
-LONG_LANES='spring-boot search operator-oldest pods-oldest'
+LONG_LANES='spring-boot operator-oldest pods-oldest'
 
 # Kubernetes' programs, which live for minutes here, collect their garbage less often: a fifth of the API server's processor time.
 export GOGC=${GOGC:-400}
@@ -137,9 +137,9 @@ lane_agents() {
 }
 
 lane_search() {
-  local seeds=6
-  ! is_long || seeds=100
-  "$ROOT/hack/search" --built known "$((RINGRIFT_SEED + 1))-$((RINGRIFT_SEED + seeds))"
+  local what=(known)
+  ! is_long || what+=("$((RINGRIFT_SEED + 1))-$((RINGRIFT_SEED + 200))")
+  "$ROOT/hack/search" --built "${what[@]}"
 }
 
 lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test -m 'agents and not smoke'; fi; }

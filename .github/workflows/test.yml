@@ -20,14 +20,14 @@ jobs:
         lanes:
           - quick
           - lint-java lint-shell lint-python lint-go simulations chart page
-          - agents releases faults
+          - agents search releases faults
           - unit-slow python released-clients
           - operator
           - pods
-          - spring-boot search operator-oldest
+          - spring-boot operator-oldest
           - pods-oldest
         exclude:
-          - lanes: ${{ !inputs.target && 'spring-boot search operator-oldest' || '' }}
+          - lanes: ${{ !inputs.target && 'spring-boot operator-oldest' || '' }}
           - lanes: ${{ !inputs.target && 'pods-oldest' || '' }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.target && 300 || 90 }}

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 /** Three voters lose all pods and volumes, and get their data back from a scheduled backup. */
 @OnKubernetes
 @Order(5)
-@Tag("long")
 class AutomaticRestoreIT {
     private static final String NAMESPACE = "restore";
     private static final String SPEC = "{stage: 4, replicas: 3, storage: {size: 256Mi}, rollout: {verify: 0s},"
@@ -59,6 +58,7 @@ class AutomaticRestoreIT {
         ring.acknowledgeLoss();
     }
 
+    @Tag("long")
     @Test
     @Order(2)
     void backupsRestoresRotationsAndTokensWorkThroughASuspension(Kubernetes kubernetes) {

@@ -68,7 +68,6 @@ class RollingUpgradeIT {
         replaceAgents(Release.image("agent"));
     }
 
-    @Tag("long")
     @Test
     @Order(2)
     void theWayBackLosesNoKey(Release release) {

@@ -38,7 +38,6 @@ class HistoryIT {
     }
 
     @Test
-    @Tag("long")
     void aReplacedLeaderWhoseClockStandsStillAnswersNoRead() throws Exception {
         run(List.of("-XX:TieredStopAtLevel=1", StaleLeaderRun.class.getName(), directory.toString()), 0);
     }

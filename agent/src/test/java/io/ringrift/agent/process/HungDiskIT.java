@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents as processes, with disks that neither write nor fail. */
-@Tag("long")
 @Tag("root")
 @Tag("alone")
 class HungDiskIT {
@@ -41,6 +40,7 @@ class HungDiskIT {
         }
     }
 
+    @Tag("long")
     @Test
     void raftsLeaderMakesWayAndItsWorkersGoOnWriting() throws Exception {
         AgentProcess hung = leaderOfThreeVoters();
@@ -92,6 +92,7 @@ class HungDiskIT {
         await().atMost(AgentCluster.PATIENCE).until(() -> paused.code("GET", "/health/ready", "") == 200);
     }
 
+    @Tag("long")
     @Test
     void aFollowerThatCannotStoreANewTermSaysSo() throws Exception {
         AgentProcess leader = leaderOfThreeVoters();
@@ -108,6 +109,7 @@ class HungDiskIT {
         awaitWrite(new StateClient(hung), "during");
     }
 
+    @Tag("long")
     @Test
     void bullyElectsAnotherThanTheBestIfThatCannotStoreItsPromise() throws Exception {
         cluster = new AgentCluster(root, 5, Map.of());

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java tasks that see the stop, and sleep once more before they clean up. All have the default grace of 5 s. */
-@Tag("long")
 class LeadOvertimeIT {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir
     private Path root;
 
+    @Tag("long")
     @Test
     void closingWaitsForACleanUpWheneverItBegins() {
         try (AgentCluster cluster = new AgentCluster(root, 1, Map.of()).start()) {

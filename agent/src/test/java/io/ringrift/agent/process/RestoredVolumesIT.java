@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Epochs and lock tokens rise although disks have forgotten them. The test numbers configurations as the operator does. */
-@Tag("long")
 class RestoredVolumesIT {
     private static final String MODE = "RINGRIFT_CONSENSUS_MODE";
 
@@ -53,6 +52,7 @@ class RestoredVolumesIT {
         takeHigherToken();
     }
 
+    @Tag("long")
     @Test
     void tokensRiseIfTheCopiesReturnWhileBullyLeads() throws IOException {
         grantLocksAndRestore();
@@ -64,6 +64,7 @@ class RestoredVolumesIT {
         takeHigherToken();
     }
 
+    @Tag("long")
     @Test
     void bothRiseIfALaggingLogIsRecovered() throws IOException {
         grantLocksAndRestore();
@@ -73,6 +74,7 @@ class RestoredVolumesIT {
         takeHigherToken();
     }
 
+    @Tag("long")
     @Test
     void aVoterThatStoresNoPromiseLetsTheOnlyOtherOneLead() throws IOException {
         AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));

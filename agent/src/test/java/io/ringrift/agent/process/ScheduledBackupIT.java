@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the backup and restore Jobs against a real agent. */
-@Tag("long")
 @ExtendWith(LoopbackRange.class)
 class ScheduledBackupIT {
     /** Agents speak TLS at every address but 127.0.0.1. */
@@ -95,6 +94,7 @@ class ScheduledBackupIT {
         }
     }
 
+    @Tag("long")
     @Test
     @Tag("root")
     void aFullClaimIsReportedAndLosesNoOlderBackup() throws Exception {

@@ -94,7 +94,6 @@ class LeaseSuccessionTest {
         }
     }
 
-    @Tag("long")
     @Test
     void distantFollowersExtendTheLeaseAndTheirVotesWaitForThat() throws Exception {
         Duration roundTrip = Duration.ofMillis(200);
@@ -133,7 +132,6 @@ class LeaseSuccessionTest {
         }
     }
 
-    @Tag("long")
     @Test
     void aLeadersOwnVoteCoversTheExtensionThatADistantFollowerGrantedIt() throws Exception {
         Duration roundTrip = Duration.ofMillis(120);
