@@ -32,7 +32,7 @@
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
     <vertx.version>5.2.4</vertx.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>
     <!-- Newer releases than Quarkus brings. Remove each of these four when it has caught up. -->
     <operator.netty.version>4.1.142.Final</operator.netty.version>

@@ -274,6 +274,17 @@ public final class AgentProcess implements AutoCloseable {
         }
     }
 
+    /** Leaves the files of a founder that no leader has reached. */
+    void loseEntries() throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().matches("log_.*|snapshot.*|raft-meta.conf")) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
     /** Sends SIGTERM and answers the exit status. */
     public int stop() {
         process.destroy();

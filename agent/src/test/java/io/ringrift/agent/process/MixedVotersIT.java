@@ -5,10 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,14 +55,7 @@ class MixedVotersIT {
             cluster.agent("n-1").kill();
             await().atMost(AgentCluster.PATIENCE)
                     .until(() -> !status(cluster.agent("n-0")).getBoolean("raft_available"));
-            // This leaves the files of a founder that no leader has reached.
-            try (Stream<Path> files = Files.walk(empty.directory())) {
-                for (Path file : files.toList()) {
-                    if (file.getFileName().toString().matches("log_.*|snapshot.*|raft-meta.conf")) {
-                        Files.delete(file);
-                    }
-                }
-            }
+            empty.loseEntries();
 
             empty.start();
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rare cases that Ratis 3.3.0 gets wrong by itself. Each begins with ten uncommitted entries of term 1. */
+/** Rare cases that Ratis 3.3.1 gets wrong by itself. Each begins with ten uncommitted entries of term 1. */
 @Tag("slow")
 class RatisGapsTest {
     private static final int ENTRIES = 10;

@@ -41,7 +41,7 @@ public final class Supervision {
          */
         START_AS_VOTER,
         /**
-         * It was elected and does not lead: Ratis 3.3.0 swallows whatever fails between the two. It calls itself the leader from then on, and
+         * It was elected and does not lead: Ratis 3.3.1 swallows whatever fails between the two. It calls itself the leader from then on, and
          * by its vote and its log keeps others from being it.
          */
         GIVE_UP_LEAD,

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * <p>A newcomer becomes a voter at once: Ratis brings it up to date before it appends anything of the change. It must not be a
  * listener before. While one that was a listener becomes a voter it is both, in the old configuration and in the new; a peer
  * that is elected in the middle of that finds it twice among its followers, fails over it, and without a word leads for ever without
- * acting, while its longer log bars everybody else (Ratis 3.3.0, LeaderStateImpl's constructor).
+ * acting, while its longer log bars everybody else (Ratis 3.3.1, LeaderStateImpl's constructor).
  */
 public final class VoterChange {
     private static final Duration HEALTHY = Duration.ofSeconds(2);

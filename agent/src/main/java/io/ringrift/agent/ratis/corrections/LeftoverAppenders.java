@@ -9,7 +9,7 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Removes the appenders of peers that have left the group. A leader that is elected during a removal completes it, but
- * keeps that appender (Ratis 3.3.0). Adding the peer again would then fail, and so would all later changes of the term.
+ * keeps that appender (Ratis 3.3.1). Adding the peer again would then fail, and so would all later changes of the term.
  */
 public final class LeftoverAppenders {
     private final Map<RaftPeerId, Link> links = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.corrections;
 
+import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -18,7 +19,8 @@ final class SnapshotConfiguration {
     private SnapshotConfiguration() {}
 
     /** Returns the request to pass to Ratis. Call it after {@link LogBeforeSnapshot#reconcile}. */
-    static InstallSnapshotRequestProto prepare(RaftServer.Division follower, InstallSnapshotRequestProto request) {
+    static InstallSnapshotRequestProto prepare(RaftServer.Division follower, InstallSnapshotRequestProto request)
+            throws IOException {
         long snapshotIndex = request.getSnapshotChunk().getTermIndex().getIndex();
         boolean replacesLog = request.getSnapshotChunk().getDone()
                 && request.getLeaderTerm() >= follower.getInfo().getCurrentTerm()
