@@ -39,8 +39,7 @@
     <operator.vertx.version>4.5.38</operator.vertx.version>
     <operator.micrometer.version>1.16.9</operator.micrometer.version>
     <operator.brotli4j.version>1.24.0</operator.brotli4j.version>
-    <!-- Of the operator and the Java client. -->
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The Java client is tested beside it, as in Spring Boot 4. -->
     <jackson3.version>3.3.1</jackson3.version>
     <helm-java.version>0.0.21</helm-java.version>
