@@ -46,7 +46,7 @@
     <opentelemetry-javaagent.version>2.34.0</opentelemetry-javaagent.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
-    <record-builder.version>52</record-builder.version>
+    <record-builder.version>53</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
