@@ -28,7 +28,7 @@ class TrainOperator {
              %s}""".formatted(SPEC);
 
     /** The SDK counts uncaught exceptions as failures. A timeout on a busy machine is caught, and does not count. */
-    private static final String RECONCILIATIONS = "operator_sdk_controllers_execution_reconcile_";
+    private static final String RECONCILIATIONS = "reconciliations_";
 
     /** Without the group of the Prometheus operator, which most clusters have not. */
     private static final String GROUPS = """

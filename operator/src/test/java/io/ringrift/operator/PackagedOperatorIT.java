@@ -80,7 +80,8 @@ class PackagedOperatorIT {
                             .contains("kubectl port-forward -n " + home + " " + holder));
             inBrowser(standby, "a standby");
             String stage = "ringrift_cluster_stage{namespace=\"" + namespace + "\",name=\"demo\"} 0.0";
-            assertThat(leader.body("/q/metrics")).contains("operator_sdk_", stage, "ringrift_operator_leads 1.0");
+            assertThat(leader.body("/q/metrics"))
+                    .contains("reconciliations_success_total", stage, "ringrift_operator_leads 1.0");
             assertThat(standby.body("/q/metrics"))
                     .contains("ringrift_operator_leads 0.0")
                     .doesNotContain("ringrift_cluster_");
