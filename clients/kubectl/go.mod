@@ -3,7 +3,7 @@ module ringrift.io/kubectl-ringrift
 go 1.27.0
 
 require (
-	github.com/mattn/go-runewidth v0.0.34
+	github.com/mattn/go-runewidth v0.0.35
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.1.0
 	golang.org/x/term v0.49.0

@@ -3,8 +3,8 @@ module ringrift.io/e2e/gitops
 go 1.27.0
 
 require (
-	github.com/fluxcd/cli-utils v1.5.0
-	github.com/fluxcd/pkg/ssa v0.87.0
+	github.com/fluxcd/cli-utils v1.5.1
+	github.com/fluxcd/pkg/ssa v0.88.0
 	github.com/yuin/gopher-lua v1.1.2
 	k8s.io/api v0.38.0
 	k8s.io/apimachinery v0.38.0
@@ -52,11 +52,11 @@ require (
 	github.com/russross/blackfriday/v2 v2.1.0 // indirect
 	github.com/spf13/cobra v1.10.2 // indirect
 	github.com/spf13/pflag v1.1.0 // indirect
-	github.com/tidwall/gjson v1.18.0 // indirect
-	github.com/tidwall/match v1.1.1 // indirect
-	github.com/tidwall/pretty v1.2.1 // indirect
-	github.com/tidwall/sjson v1.2.5 // indirect
-	github.com/wI2L/jsondiff v0.7.1 // indirect
+	github.com/tidwall/gjson v1.20.6 // indirect
+	github.com/tidwall/match v1.2.0 // indirect
+	github.com/tidwall/pretty v1.3.1 // indirect
+	github.com/tidwall/sjson v1.2.11 // indirect
+	github.com/wI2L/jsondiff v0.7.2 // indirect
 	github.com/x448/float16 v0.8.4 // indirect
 	github.com/xlab/treeprint v1.2.0 // indirect
 	go.yaml.in/yaml/v2 v2.4.4 // indirect
