@@ -57,7 +57,7 @@ enum Renderer {
 
     static final Path CHART = Tools.project("helm/ringrift");
     static final String RELEASE = "ringrift";
-    static final String KUBERNETES = "1.37.3";
+    static final String KUBERNETES = "1.38.0";
     static final String NAMESPACE = "ringrift-system";
 
     /** Helm would not do it. */
