@@ -6,7 +6,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 CACHE=${RINGRIFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift}         # outlives `make clean`: container storage, tools
 KUBE=$ROOT/e2e/kube/kube
-KIND_VERSION=v0.31.0 KIND_NODE=kindest/node:v1.34.3             # The notes of each release of kind list its nodes.
+KIND_VERSION=v0.34.0 KIND_NODE=kindest/node:v1.34.3             # The notes of each release of kind list its nodes.
 PYTHON_VERSION=3.15
 MVNW=$ROOT/mvnw MAVEN=
 KUBE_HOME=${RINGRIFT_KUBE_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-kube}
