@@ -20,8 +20,8 @@ jobs:
           - {arch: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
       - run: hack/release images
       - uses: actions/upload-artifact@v7
@@ -33,10 +33,10 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: {go-version: stable, cache: false}
       - run: hack/release files
       - uses: actions/download-artifact@v8

@@ -13,9 +13,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: {go-version: stable, cache: false}
       - run: make audit

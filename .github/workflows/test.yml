@@ -32,15 +32,15 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.target && 300 || 90 }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0                # the last release is built from the history
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
@@ -53,7 +53,7 @@ jobs:
       # e2e/kube needs this module, which the runners do not load.
       - if: startsWith(matrix.lanes, 'pods')
         run: sudo modprobe br_netfilter
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         id: tools
         with:
           path: |
@@ -71,7 +71,7 @@ jobs:
       - if: always()
         run: sudo chown -R "$(id -u)" ~/.cache ~/.m2 .
       - if: always() && steps.tools.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: |
             ~/.cache/ringrift
@@ -95,10 +95,10 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: {go-version: stable, cache: false}
       - run: make demo && make demo-down
       # macOS cannot run the tests that need Linux.
