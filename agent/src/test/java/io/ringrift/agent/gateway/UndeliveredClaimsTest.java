@@ -51,7 +51,7 @@ class UndeliveredClaimsTest {
     }
 
     private synchronized boolean isPending() {
-        return state.hasPendingWork(Set.of());
+        return state.work().pending(Set.of()) > 0;
     }
 
     @BeforeEach

@@ -169,7 +169,7 @@ class CordonTest {
                 .isEqualTo(3);
 
         assertThat(replica.claim("n1", 10)).containsExactly("a1", "a2", "c1");
-        assertThat(replica.state.hasPendingWork(Set.of("a", "b"))).isFalse();
+        assertThat(replica.state.work().pending(Set.of("a", "b"))).isZero();
         replica.pass(7);
         TypeCounts a = ((Answer.Types) replica.ask(new Command.CountTypes(Set.of())))
                 .types()

@@ -50,7 +50,7 @@ class LateAttemptTest {
         replica.add("w", 50);
 
         assertThat(ask(same, CLAIM)).isEqualTo(new Answer.Claimed(List.of()));
-        assertThat(replica.state.hasPendingWork(Set.of())).isTrue();
+        assertThat(replica.state.work().pending(Set.of())).isPositive();
     }
 
     @Test
@@ -63,7 +63,7 @@ class LateAttemptTest {
         Answer claimed = ask(same, CLAIM);
         assertThat(((Answer.Claimed) claimed).items()).hasSize(1);
         assertThat(ask(same, CLAIM).encode()).isEqualTo(claimed.encode());
-        assertThat(replica.state.hasPendingWork(Set.of())).as("the other one").isTrue();
+        assertThat(replica.state.work().pending(Set.of())).as("the other one").isPositive();
     }
 
     @Test
@@ -74,7 +74,7 @@ class LateAttemptTest {
         replica.add("w", 50);
 
         assertThat(ask(waits, CLAIM)).isEqualTo(new Answer.Claimed(List.of()));
-        assertThat(replica.state.hasPendingWork(Set.of())).isTrue();
+        assertThat(replica.state.work().pending(Set.of())).isPositive();
     }
 
     @Test
@@ -85,7 +85,7 @@ class LateAttemptTest {
 
         assertThat(ask(new Key("key", false), CLAIM).encode()).isEqualTo(claimed.encode());
         assertThat(code(ask(new Key("key", false), ACQUIRE))).isEqualTo(Code.KEY_REUSED);
-        assertThat(replica.state.hasPendingWork(Set.of())).as("the other one").isTrue();
+        assertThat(replica.state.work().pending(Set.of())).as("the other one").isPositive();
     }
 
     @Test

@@ -152,7 +152,7 @@ class LeaseTest {
         add("past", 0, 5, 0);
         assertThat(replica.claim("n1", 5)).containsExactly("past");
         assertThat(replica.state.nextDeadlineMillis()).hasValue(replica.now + 60_000);
-        assertThat(replica.state.hasPendingWork(Set.of())).isFalse();
+        assertThat(replica.state.work().pending(Set.of())).isZero();
         replica.pass(60);
         assertThat(replica.claim("n1", 5)).containsExactly("a");
     }

@@ -121,7 +121,7 @@ class SweepTest {
         }
         assertThat(done).as("four fifths of the room").isBetween(70, 80);
         assertThat(queue.obstacles("a-99")).containsExactly(Obstacle.UNCOLLECTED);
-        assertThat(replica.state.hasPendingWork(Set.of())).isFalse();
+        assertThat(replica.state.work().pending(Set.of())).isZero();
         assertThat(replica.state.work().types.all(replica.now).getFirst().claimable())
                 .isZero();
 

@@ -86,7 +86,7 @@ class WorkQueueTest {
         replica.pass(1);
 
         assertThat(replica.work("a").status()).isEqualTo(Status.PENDING);
-        assertThat(replica.state.hasPendingWork(Set.of("train"))).isTrue();
+        assertThat(replica.state.work().pending(Set.of("train"))).isPositive();
         assertThat(code(replica.ask(new Command.CompleteWork("a", "n1", NOTHING))))
                 .isEqualTo(Code.WRONG_STATE);
     }

@@ -111,11 +111,6 @@ public final class ConfigState {
         return new ConfigStatus(running.config().generation(), refusals.current());
     }
 
-    /** How many changes were refused since the start. */
-    public long refusedTotal() {
-        return refusals.total();
-    }
-
     /** The files that keys name, to be watched. The same for the life of the process. */
     public List<Path> namedFiles() {
         return fixed.namedFiles();

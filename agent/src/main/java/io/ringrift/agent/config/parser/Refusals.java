@@ -18,11 +18,9 @@ final class Refusals {
     private Optional<Refusal> document = Optional.empty();
     private Optional<Refusal> files = Optional.empty();
     private Origin origin = Origin.DIRECTORY;
-    private long total;
 
     Refusal refuseDocument(Origin from, OptionalLong generation, List<Problem> problems) {
         Refusal refusal = new Refusal(generation, sentences(problems));
-        total++;
         origin = from;
         document = Optional.of(refusal);
         return refusal;
@@ -30,7 +28,6 @@ final class Refusals {
 
     Refusal refuseFiles(List<Problem> problems) {
         Refusal refusal = new Refusal(OptionalLong.empty(), sentences(problems));
-        total++;
         files = Optional.of(refusal);
         return refusal;
     }
@@ -49,10 +46,6 @@ final class Refusals {
 
     void clearFiles() {
         files = Optional.empty();
-    }
-
-    long total() {
-        return total;
     }
 
     /** One refusal for {@code /status}, whichever of the two there are. */

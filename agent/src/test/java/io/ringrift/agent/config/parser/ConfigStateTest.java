@@ -113,7 +113,7 @@ class ConfigStateTest {
     void theSameContentIsUnchanged() {
         assertThat(directory("RINGRIFT_CONFIG_GENERATION=7", "RINGRIFT_BULLY_PRIORITY= 5"))
                 .isEqualTo(new Unchanged());
-        assertThat(state.refusedTotal()).isZero();
+        assertThat(state.status().refused()).isEmpty();
     }
 
     @Test
@@ -137,7 +137,6 @@ class ConfigStateTest {
                 "RAFT_VOTERS=a,b,x: x: ");
         assertThat(state.status().refused().orElseThrow().generation()).isEqualTo(OptionalLong.of(8));
         assertRunning(7, 5);
-        assertThat(state.refusedTotal()).isEqualTo(1);
     }
 
     @Test
@@ -145,7 +144,6 @@ class ConfigStateTest {
         directory("RINGRIFT_CONFIG_GENERATION=8", "RINGRIFT_LOG_LEVEL=LOUD");
         directory("RINGRIFT_CONFIG_GENERATION=9", "RINGRIFT_BULLY_PRIORITY=6");
         assertThat(state.status().refused()).isEmpty();
-        assertThat(state.refusedTotal()).isEqualTo(1);
         assertRunning(9, 6);
     }
 
@@ -230,7 +228,6 @@ class ConfigStateTest {
         assertRefused(
                 state.pushed(7, Map.of("RINGRIFT_BULLY_PRIORITY", "6")),
                 "RINGRIFT_CONFIG_GENERATION=7: is the running generation 7, but the content differs");
-        assertThat(state.refusedTotal()).isEqualTo(2);
         assertRunning(7, 5);
     }
 
@@ -385,7 +382,6 @@ class ConfigStateTest {
                 .startsWith("RINGRIFT_GOSSIP_KEYS_FILE=");
         state.filesChanged(named());
         assertThat(state.status().refused()).isEmpty();
-        assertThat(state.refusedTotal()).isEqualTo(2);
     }
 
     @Test
