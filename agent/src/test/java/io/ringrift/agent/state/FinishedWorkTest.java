@@ -64,6 +64,20 @@ class FinishedWorkTest {
     }
 
     @Test
+    void aTypesOnlyResultOutlastsOlderOnesWhenHeldResultsFillTheRoom() {
+        queue.sweep("unread", "held", 1, 50);
+        queue.run("held", 50, LARGE);
+
+        for (int type = 0; type < 8; type++) {
+            runSingles("type" + type, 1, 900_000 + type * 1_000);
+            assertThat(queue.has("type" + type + "-0")).as("result %d", type).isTrue();
+        }
+
+        assertThat(queue.has("type0-0")).isFalse();
+        assertThat(queue.has("type6-0")).isTrue();
+    }
+
+    @Test
     void theIndexBoundsSmallResults() {
         queue.ask(new Command.LimitState(MIB));
         queue.ask(new RoomCommands.Limit(512 * MIB, MIB / 2, 1_000));

@@ -15,7 +15,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -114,23 +115,31 @@ public final class RoomPlanner {
                 NeededInputs.of(work, waiting.filter(ResultGroup::inputs).map(pinned.all()::get)));
     }
 
-    /** Takes the oldest items of whichever group uses most, until the rest fits. */
+    /**
+     * Takes the oldest items of whichever group uses most, until the rest fits. A group's last item may have ended just
+     * now, so the oldest of all goes in its place.
+     */
     private static Command forget(ItemGroups<?> groups, Usage room) {
         Usage used = groups.usage();
         ToLongFunction<Usage> scarce = used.bytes() > room.bytes() ? Usage::bytes : Usage::indexBytes;
-        PriorityQueue<Rest> largestFirst =
-                new PriorityQueue<>(Comparator.comparingLong((Rest rest) -> -scarce.applyAsLong(rest.usage()))
-                        .thenComparingLong(rest -> rest.oldest().endNumber()));
-        groups.all()
-                .values()
-                .forEach(group -> Rest.of(group.iterator(), group.usage()).ifPresent(largestFirst::add));
+        Comparator<Rest> byAge = Comparator.comparingLong(rest -> rest.oldest().endNumber());
+        TreeSet<Rest> oldestFirst = new TreeSet<>(byAge);
+        TreeSet<Rest> largestFirst = new TreeSet<>(Comparator.comparingLong((Rest rest) -> -scarce.applyAsLong(rest.usage()))
+                .thenComparing(byAge));
+        Consumer<Rest> add = rest -> {
+            oldestFirst.add(rest);
+            largestFirst.add(rest);
+        };
+        groups.all().values().forEach(group -> Rest.of(group.iterator(), group.usage()).ifPresent(add));
         List<Long> chosen = new ArrayList<>();
         while (used.exceeds(room) && chosen.size() < MAX_FORGOTTEN && !largestFirst.isEmpty()) {
-            Rest rest = largestFirst.remove();
+            Rest rest = largestFirst.first().later().hasNext() ? largestFirst.first() : oldestFirst.first();
+            oldestFirst.remove(rest);
+            largestFirst.remove(rest);
             Usage freed = Usage.of(rest.oldest());
             chosen.add(rest.oldest().endNumber());
             used = used.minus(freed);
-            Rest.of(rest.later(), rest.usage().minus(freed)).ifPresent(largestFirst::add);
+            Rest.of(rest.later(), rest.usage().minus(freed)).ifPresent(add);
         }
         return new RoomCommands.Forget(chosen);
     }
