@@ -161,13 +161,8 @@ final class AgentRoutes {
                 .put("loss_problem", state.lossProblem().orElse(null))
                 .put(
                         "lead",
-                        JsonObject.of(
-                                "leaderless_ms",
-                                lead.leaderless().toMillis(),
-                                "unfenced",
-                                lead.unfenced(),
-                                "program",
-                                programs.summary()))
+                        JsonObject.of("leaderless_ms", lead.leaderless().toMillis(), "unfenced", lead.unfenced())
+                                .mergeIn(programs.status()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

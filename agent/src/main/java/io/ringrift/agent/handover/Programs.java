@@ -106,6 +106,11 @@ public final class Programs {
         return stopped.cause();
     }
 
+    /** How many programs with tasks are alive here. */
+    public int alive(Duration now) {
+        return here(now).alive();
+    }
+
     /** The value of {@code lead.program} in the status. */
     public String summary(Duration now) {
         OwnPrograms here = here(now);

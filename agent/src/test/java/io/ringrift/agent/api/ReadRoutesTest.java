@@ -52,7 +52,7 @@ class ReadRoutesTest {
                    "raft": {"enabled": false, "available": false},
                    "hybrid_status": {"swim_fallback_active": false, "raft_fallback_active": true}},
                  "data_dir": "writable", "storage_problem": null, "loss_problem": null, "disk": null, "disk_problem": null,
-                 "replicated_state": null, "certificate_not_after": null, "lead": {"leaderless_ms": 0, "unfenced": false, "program": "none"},
+                 "replicated_state": null, "certificate_not_after": null, "lead": {"leaderless_ms": 0, "unfenced": false, "program": "none", "tasks": 0},
                  "protect_reads": false, "token_ring": null,
                  "limited_tokens_digest": "e3b0c44298fc1c14", "incidents": {"count": 0, "latest": []}, "faults": [], "cpu": null,
                  "peers": [{"node_id": "demo-1", "state": "SUSPECTED", "membership_mode": "http", "consensus_mode": "bully",
@@ -192,6 +192,10 @@ class ReadRoutesTest {
             agent.get("/leader?lead=true");
             agent.get("/leader?lead=true");
             assertThat(lead(agent).getString("program")).isEqualTo("asking");
+            assertThat(lead(agent).getInteger("tasks")).isZero();
+
+            agent.get("/leader?lead=true&task=one");
+            assertThat(lead(agent).getInteger("tasks")).isOne();
         }
     }
 

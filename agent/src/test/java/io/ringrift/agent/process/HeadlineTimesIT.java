@@ -3,7 +3,6 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.ringrift.client.Leadership;
 import io.ringrift.client.RingRift;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guards the README's table by medians, with the default timeouts. {@code bench/run headlines} runs it alone. */
 @Tag("long")
@@ -78,14 +78,17 @@ class HeadlineTimesIT {
             cluster.agents().forEach(agent -> programs.put(agent, lead(agent, running)));
             try {
                 for (int round = 0; round < 2; round++) {
-                    await().during(Duration.ofSeconds(3)).atMost(AgentCluster.PATIENCE).until(() -> running.size() == 1);
+                    await().during(Duration.ofSeconds(3))
+                            .atMost(AgentCluster.PATIENCE)
+                            .until(() -> running.size() == 1);
                     AgentProcess leader = running.iterator().next();
                     long began = System.nanoTime();
 
                     // Without a release, the agent sees only the connection's end, as after a kill.
                     programs.get(leader).close();
 
-                    await().atMost(Duration.ofSeconds(10)).until(() -> running.size() == 1 && !running.contains(leader));
+                    await().atMost(Duration.ofSeconds(10))
+                            .until(() -> running.size() == 1 && !running.contains(leader));
                     System.out.printf("stage %d, an ended program: %s%n", stage, SwimCluster.since(began));
                 }
             } finally {

@@ -85,9 +85,10 @@ public final class ProgramService implements MessageAttachment {
         programs.polled(now.leadership().leader().equals(Optional.of(now.nodeId())), clock.get());
     }
 
-    /** See {@link Programs#summary}. */
-    public synchronized String summary() {
-        return programs.summary(clock.get());
+    /** The fields of {@code lead} in the status that describe the programs. */
+    public synchronized JsonObject status() {
+        Duration now = clock.get();
+        return JsonObject.of("program", programs.summary(now), "tasks", programs.alive(now));
     }
 
     /** Takes the leader's offer, and returns the answer. */

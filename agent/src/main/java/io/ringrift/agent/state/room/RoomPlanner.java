@@ -124,13 +124,16 @@ public final class RoomPlanner {
         ToLongFunction<Usage> scarce = used.bytes() > room.bytes() ? Usage::bytes : Usage::indexBytes;
         Comparator<Rest> byAge = Comparator.comparingLong(rest -> rest.oldest().endNumber());
         TreeSet<Rest> oldestFirst = new TreeSet<>(byAge);
-        TreeSet<Rest> largestFirst = new TreeSet<>(Comparator.comparingLong((Rest rest) -> -scarce.applyAsLong(rest.usage()))
-                .thenComparing(byAge));
+        TreeSet<Rest> largestFirst =
+                new TreeSet<>(Comparator.comparingLong((Rest rest) -> -scarce.applyAsLong(rest.usage()))
+                        .thenComparing(byAge));
         Consumer<Rest> add = rest -> {
             oldestFirst.add(rest);
             largestFirst.add(rest);
         };
-        groups.all().values().forEach(group -> Rest.of(group.iterator(), group.usage()).ifPresent(add));
+        groups.all()
+                .values()
+                .forEach(group -> Rest.of(group.iterator(), group.usage()).ifPresent(add));
         List<Long> chosen = new ArrayList<>();
         while (used.exceeds(room) && chosen.size() < MAX_FORGOTTEN && !largestFirst.isEmpty()) {
             Rest rest = largestFirst.first().later().hasNext() ? largestFirst.first() : oldestFirst.first();
