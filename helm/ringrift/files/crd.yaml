@@ -317,10 +317,12 @@ spec:
                     type: "integer"
                   leaderNeeds:
                     description: "What the leader's pod needs: Agent, RunningWorkload\
-                      \ (the default) or ReadyWorkload. If it has lacked this for\
-                      \ 10 s, the operator moves leadership to a pod that has it.\
-                      \ Where a program asks to lead, the workload runs while that\
-                      \ program asks; elsewhere, while all containers run."
+                      \ (the default) or ReadyWorkload. With Agent, no program or\
+                      \ container moves the leader. Otherwise, the leader's agent\
+                      \ hands over if one of its programs ends or keeps failing. The\
+                      \ operator moves a leader with a container that has been down\
+                      \ for 10 s, unless a program there asks to lead. ReadyWorkload\
+                      \ also moves one that is not ready."
                     enum:
                     - "Agent"
                     - "ReadyWorkload"

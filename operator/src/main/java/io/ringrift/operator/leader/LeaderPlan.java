@@ -13,7 +13,7 @@ import java.util.Optional;
 public record LeaderPlan(Optional<Move> move, Optional<Duration> recheck, History history) {
 
     /** @param futileBefore how many moves in a row before this one did not end the trouble */
-    public record Move(String from, String to, Lack why, boolean byRaft, Instant at, int futileBefore) {}
+    public record Move(String from, String to, boolean byRaft, Instant at, int futileBefore) {}
 
     /** @param troubleSince since when a workload has been down or restarting, by its pod's uid */
     public record History(Map<String, Instant> troubleSince, Optional<Move> lastMove) {

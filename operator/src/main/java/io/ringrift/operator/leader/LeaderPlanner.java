@@ -22,9 +22,6 @@ public final class LeaderPlanner {
     /** A single crash is repaired sooner than this by the kubelet. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** Programs that start together do not begin to ask at the same moment. */
-    private static final Duration PATIENCE_WITH_A_START = Duration.ofSeconds(30);
-
     /** A crash loop runs now and then, so its trouble is over only when it has run this long. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
 
@@ -43,7 +40,7 @@ public final class LeaderPlanner {
         this.fitness = new Fitness(view.needs(), seen);
         this.lastMove = history.lastMove();
         seen.pods().values().stream()
-                .filter(pod -> !fitness.canLead(pod) || (fitness.restartsCount(pod) && restartedWithin(pod, RECOVERY)))
+                .filter(pod -> !fitness.canLead(pod) || (!fitness.isExcused(pod) && restartedWithin(pod, RECOVERY)))
                 .forEach(pod ->
                         troubleSince.put(pod.uid(), history.troubleSince().getOrDefault(pod.uid(), view.now())));
     }
@@ -64,13 +61,12 @@ public final class LeaderPlanner {
                 || seen.pods().values().stream().noneMatch(fitness::canLead)) {
             return new LeaderPlan(Optional.empty(), recovery(), history(lastMove));
         }
-        Lack lack = fitness.lack(leader.get()).orElseThrow();
         Instant since = troubleSince.get(leader.get().uid());
         int futile = lastMove.filter(last -> since.isBefore(last.at().plus(RECOVERY)))
                 .map(last -> last.futileBefore() + 1)
                 .orElse(0);
         Instant due = Collections.max(List.of(
-                since.plus(lack == Lack.NOT_ASKING ? PATIENCE_WITH_A_START : PATIENCE),
+                since.plus(PATIENCE),
                 lastMove.map(last -> last.at().plus(backoff(futile))).orElse(since)));
         if (view.now().isBefore(due)) {
             return new LeaderPlan(Optional.empty(), Optional.of(Duration.between(view.now(), due)), history(lastMove));
@@ -78,7 +74,7 @@ public final class LeaderPlanner {
         ObservedLeadership leadership = seen.leadership().orElseThrow();
         boolean byRaft = leadership.source().equals(Optional.of("raft"));
         Optional<Move> move = successor(leader.get(), leadership.epoch(), byRaft)
-                .map(to -> new Move(leader.get().name(), to, lack, byRaft, view.now(), futile));
+                .map(to -> new Move(leader.get().name(), to, byRaft, view.now(), futile));
         // No event tells that a restarted workload has stayed up, or that a request has failed.
         return new LeaderPlan(move, Optional.of(PATIENCE.dividedBy(2)), history(move.or(() -> lastMove)));
     }
@@ -111,7 +107,7 @@ public final class LeaderPlanner {
                 .map(seen.pods()::get)
                 .filter(pod -> fitness.doesBetter(pod, leader) && !restartedWithin(pod, PATIENCE))
                 .min(Comparator.comparing(this::wasLastChoice)
-                        .thenComparing(pod -> !fitness.asks(pod))
+                        .thenComparing(fitness::program)
                         .thenComparing(pod -> troubleSince.containsKey(pod.uid()))
                         .thenComparing(pod -> view.goingSoon().contains(pod.name())))
                 .map(PodObservation::name);

@@ -21,6 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderPlannerTest {
     private static final List<String> MEMBERS = List.of("demo-0", "demo-1", "demo-2", "demo-3");
@@ -34,7 +37,7 @@ class LeaderPlannerTest {
     private List<String> voters = List.of();
     private Set<String> goingSoon = Set.of();
     private Set<String> leaving = Set.of();
-    private BiFunction<String, Integer, LeadProgram> programs = (pod, at) -> LeadProgram.NONE;
+    private BiFunction<String, Integer, String> programs = (pod, at) -> "none";
     private boolean drill;
     private boolean agentsObey = true;
     private int second;
@@ -122,60 +125,61 @@ class LeaderPlannerTest {
         assertThat(moves).containsExactly("60 demo-3");
     }
 
-    @Test
-    void aCrashingNeighbourDoesNotMoveAProgramThatAsks() {
-        for (LeadProgram program : List.of(LeadProgram.ASKING, LeadProgram.SLOW)) {
-            programs = (pod, at) -> program;
-            run(300, (pod, at) -> crashing(at + 20 * MEMBERS.indexOf(pod), 80, 30, at));
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"asking", "failing"})
+    void aCrashingContainerIsExcusedWhileTheAgentFollowsAProgram(String program) {
+        programs = (pod, at) -> pod.equals("demo-0") ? program : "asking";
+        run(300, (pod, at) -> pod.equals("demo-0") ? crashing(at, 40, 30) : UP);
         assertThat(moves).isEmpty();
     }
 
-    @Test
-    void aSilentProgramLosesTheLeadershipWhateverTheContainersDo() {
-        programs = (pod, at) -> pod.equals("demo-2") ? LeadProgram.ASKING : LeadProgram.SILENT;
-        run(100, (pod, at) -> WorkloadState.DOWN);
-        programs = (pod, at) -> pod.equals("demo-3") ? LeadProgram.SLOW : LeadProgram.SILENT;
-        run(100, (pod, at) -> UP);
-
-        assertThat(moves).containsExactly("10 demo-2", "110 demo-3");
-        assertThat(history.lastMove().orElseThrow().why()).isEqualTo(Lack.STOPPED_ASKING);
-    }
-
-    @Test
-    void aProgramThatNeverAsksHasHalfAMinuteAfterTheFirstOneThatDoes() {
-        programs = (pod, at) -> at >= (pod.equals("demo-0") ? 120 : 100) ? LeadProgram.ASKING : LeadProgram.NONE;
-        run(200, (pod, at) -> UP);
-        assertThat(moves).isEmpty();
-
-        programs = (pod, at) -> pod.equals("demo-3") ? LeadProgram.ASKING : LeadProgram.NONE;
-        run(100, (pod, at) -> UP);
-        assertThat(moves).containsExactly("230 demo-3");
-    }
-
-    @Test
-    void theLeaderStaysIfNoOtherProgramIsKnownToAsk() {
-        for (LeadProgram other : List.of(LeadProgram.SILENT, LeadProgram.UNCLEAR, LeadProgram.NONE)) {
-            programs = (pod, at) -> pod.equals("demo-0") ? LeadProgram.SILENT : other;
-            run(100, (pod, at) -> UP);
-        }
-        assertThat(moves).isEmpty();
-    }
-
-    @Test
-    void theContainersDecideWhereTheAgentCannotTell() {
-        programs = (pod, at) -> pod.equals("demo-2") ? LeadProgram.ASKING : LeadProgram.UNCLEAR;
-        run(100, (pod, at) -> UP);
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "slow", "unclear", "silent"})
+    void nothingElseExcusesAContainerThatIsDown(String program) {
+        programs = (pod, at) -> program;
         run(100, (pod, at) -> pod.equals("demo-0") ? WorkloadState.DOWN : UP);
-        assertThat(moves).containsExactly("110 demo-2");
+        assertThat(moves).containsExactly("10 demo-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "slow", "unclear", "silent", "failing"})
+    void aLeaderWhoseContainersRunIsLeftToItsAgent(String program) {
+        programs = (pod, at) -> pod.equals("demo-0") ? program : "asking";
+        run(100, (pod, at) -> UP);
+        assertThat(moves).isEmpty();
     }
 
     @Test
-    void readyWorkloadNeedsReadinessOfAProgramThatAsksToo() {
+    void aSuccessorThatAsksIsPreferredThoughAContainerBesideItIsDown() {
+        programs = (pod, at) -> Map.of("demo-2", "failing", "demo-3", "asking").getOrDefault(pod, "none");
+        run(100, (pod, at) -> pod.equals("demo-0") || pod.equals("demo-3") ? WorkloadState.DOWN : UP);
+        assertThat(moves).containsExactly("10 demo-3");
+    }
+
+    @Test
+    void aFailingProgramWhoseContainerIsDownIsNoSuccessor() {
+        programs = (pod, at) -> pod.equals("demo-0") ? "silent" : "failing";
+        run(100, (pod, at) -> WorkloadState.DOWN);
+        assertThat(moves).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "asking, asking, 1",
+        "asking, failing, 0",
+        "asking, slow, 0",
+        "asking, none, 0",
+        "failing, asking, 1",
+        "failing, failing, 1",
+        "failing, none, 0",
+        "slow, none, 1",
+        "slow, silent, 0"
+    })
+    void anUnreadyLeaderMovesOnlyToAPodWhoseAgentWouldNotHandBack(String ofLeader, String ofOthers, int expected) {
         needs = LeaderNeeds.READY_WORKLOAD;
-        programs = (pod, at) -> LeadProgram.ASKING;
-        run(60, (pod, at) -> pod.equals("demo-2") ? UP : UNREADY);
-        assertThat(moves).containsExactly("10 demo-2");
+        programs = (pod, at) -> pod.equals("demo-0") ? ofLeader : ofOthers;
+        run(60, (pod, at) -> pod.equals("demo-0") ? UNREADY : UP);
+        assertThat(moves).hasSize(expected);
     }
 
     private static WorkloadState crashing(int at, int period, int down) {
@@ -215,7 +219,8 @@ class LeaderPlannerTest {
     }
 
     private AgentReport report(String member) {
-        AgentReport report = Reports.healthy(member, 1, leader, 4).withProgram(programs.apply(member, second));
+        AgentReport report =
+                Reports.healthy(member, 1, leader, 4).withProgram(LeadProgram.of(programs.apply(member, second)));
         return voters.isEmpty()
                 ? report
                 : Reports.withRaft(report, Reports.peer(leader, 1, voters.toArray(String[]::new)))

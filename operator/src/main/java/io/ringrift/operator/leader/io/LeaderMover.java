@@ -55,8 +55,8 @@ public final class LeaderMover {
         events.accept(new Transition(
                 false,
                 "LeadershipHandOver",
-                "Asked " + move.from() + " to hand leadership over to " + move.to() + ", because "
-                        + move.why().words()
+                "Asked " + move.from() + " to hand leadership over to " + move.to() + ", because its workload is not "
+                        + (needs == LeaderNeeds.READY_WORKLOAD ? "ready" : "running")
                         + " (spec.consensus.leaderNeeds: " + needs.token() + ")."));
         CompletionStage<Void> answer = move.byRaft()
                 ? agents.handOver(cluster, move.from(), move.to())
