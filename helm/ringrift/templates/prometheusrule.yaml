@@ -32,6 +32,21 @@ spec:
             summary: {{ printf "%s has had no leader for a minute." $cluster | quote }}
             description: {{ printf "No work is assigned in %s. A majority of the members may be down or partitioned. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "no-leader") }}
+        - alert: RingRiftLeaderCodeStopped
+          # The fault ends at each handover, and the next leader needs some time to report it again.
+          expr: |-
+            label_replace(max by (namespace, job) (ringrift_fault{kind="leader-code-stopped"}) == 1, "name", "$1", "job", ".+/(.+)")
+            or label_join(
+              max by (namespace, name) (ringrift_cluster_condition{condition="LeaderCodeRunning"}) == 0,
+              "job", "/", "namespace", "name")
+          for: 1m
+          keep_firing_for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: {{ printf "The leader's code of %s does not run." $cluster | quote }}
+            description: {{ printf "%s has a leader, but a program that leads there has ended or keeps failing. Read its log. Details: %s" $cluster $look | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "the-leaders-code-does-not-run") }}
         - alert: RingRiftLeaderFlaps
           # A change of stage raises the epoch under the same leader, so leader_epoch would count too much.
           expr: |-

@@ -11,6 +11,13 @@ type Fault struct {
 	Message string `json:"message"`
 }
 
+const (
+	// LeaderCodeFault is the kind of fault that says that the leader's code does not run.
+	LeaderCodeFault = "leader-code-stopped"
+	// LeaderCodeCondition is the condition that is False while the leader reports that fault.
+	LeaderCodeCondition = "LeaderCodeRunning"
+)
+
 // Faults returns each fault once, however many of the agents report it.
 func Faults(agents []Agent) []Fault {
 	var faults []Fault

@@ -96,6 +96,7 @@ func Examine(facts Facts) []Finding {
 	e.rollout()
 	e.disruptions()
 	e.silent()
+	e.leaderCode()
 	e.leader()
 	e.elections()
 	e.switchToRaft()
@@ -156,7 +157,7 @@ func (e *examination) conditions() {
 	for _, a := range summary.Attention {
 		if refusal := e.resource.Refusal(); refusal != "" && strings.HasPrefix(a.Message, refusal) && e.lowersDespiteRefusal() {
 			e.find(0, Warning, a.Type, a.Message, "")
-		} else if !a.Risk {
+		} else if !a.Risk && a.Type != cluster.LeaderCodeCondition {
 			e.find(0, Trouble, a.Type, a.Message, "")
 		}
 	}

@@ -7,6 +7,23 @@ import (
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 )
 
+// leaderCode reports that the leader's code does not run. That is only a warning, because it blocks no stage.
+func (e *examination) leaderCode() {
+	var words string
+	if c := e.resource.Condition(cluster.LeaderCodeCondition); c != nil && c.Status == "False" {
+		words = c.Message
+	}
+	// The agent knows it sooner, and without the operator.
+	for _, fault := range cluster.Faults(e.Agents) {
+		if fault.Kind == cluster.LeaderCodeFault {
+			words = fault.Message
+		}
+	}
+	if words != "" {
+		e.find(0, Warning, "leader's code", words, "Read your program's log in the leader's pod. This holds up no release, so you can release a fix.")
+	}
+}
+
 // leader reports a leader whose workload is down, because a program that runs only there then runs nowhere.
 func (e *examination) leader() {
 	name := e.resource.Status.Consensus.Leader
@@ -15,25 +32,21 @@ func (e *examination) leader() {
 		return
 	}
 	pod := e.Snapshot.Pods[at]
-	if pod.Ending || !pod.AgentReady {
+	if pod.Ready || pod.Ending || !pod.AgentReady {
 		return
 	}
 	program := e.leadProgram(name)
-	asks := program == "asking" || program == "slow"
+	excused := program == "asking" || program == "failing"
 	words, needs := name+" leads, but its workload is not ready", "ReadyWorkload"
 	switch {
-	case pod.Ready && program == "silent":
-		words, needs = name+" leads, but its program has stopped asking to lead", "RunningWorkload"
-	case pod.Ready:
-		return
-	case pod.Trouble != "" && !asks:
+	case pod.Trouble != "" && !excused:
 		words, needs = name+" leads, but its "+pod.Trouble, "RunningWorkload"
 	case e.resource.StandsBy(pod):
 		return
 	}
 	do := "If your program runs only on the leader, set spec.consensus.leaderNeeds: " + needs + "."
 	if set := cmp.Or(e.resource.Spec.Consensus.LeaderNeeds, "RunningWorkload"); set == needs || set == "ReadyWorkload" {
-		do = "Leadership moves after 10 s, but only to a pod whose workload works; under Raft, to a voter. The Events show each attempt."
+		do = "Leadership moves after 10 s, but only to a pod whose workload works and that has as many programs; under Raft, to a voter. The Events show each attempt."
 	}
 	e.find(0, Warning, "leader", words, do)
 }

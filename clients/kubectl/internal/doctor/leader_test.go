@@ -4,6 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/show"
+	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
 func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
@@ -28,15 +32,38 @@ func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
 	}
 }
 
-func TestReportsALeaderWhoseProgramIsSilentInAReadyPod(t *testing.T) {
-	for program, want := range map[string]bool{"silent": true, "asking": false, "none": false} {
+func TestOnlyAProgramThatAsksOrFailsExcusesAContainer(t *testing.T) {
+	for program, excused := range map[string]bool{"asking": true, "failing": true, "slow": false, "silent": false, "none": false} {
 		facts := healthy(t, 0)
 		facts.Snapshot.Resource.Status.Consensus.Leader = "demo-1"
 		pod := &facts.Snapshot.Pods[1]
-		pod.Ready, pod.AgentReady = true, true
+		pod.Ready, pod.AgentReady, pod.Trouble = false, true, "container w exited"
 		facts.Agents[1].Status.Lead.Program = program
-		if slices.ContainsFunc(Examine(facts), func(f Finding) bool { return f.Subject == "leader" }) != want {
-			t.Errorf("%s: want a finding: %t", program, want)
+		blamed := slices.ContainsFunc(Examine(facts), func(f Finding) bool { return f.Subject == "leader" && strings.Contains(f.Words, pod.Trouble) })
+		if blamed == excused {
+			t.Errorf("%s: the container is blamed: %t", program, blamed)
+		}
+	}
+}
+
+func TestStoppedCodeIsReportedOnceAndBlocksNoStage(t *testing.T) {
+	const message = "The leader's code does not run in demo-1."
+	for _, c := range []struct{ byAgent, byOperator bool }{{true, false}, {false, true}, {true, true}} {
+		facts := healthy(t, 4)
+		if c.byAgent {
+			facts.Agents[1].Status.Faults = []cluster.Fault{{Kind: "leader-code-stopped", Member: "demo-1", Message: message}}
+		}
+		if c.byOperator {
+			status := &facts.Snapshot.Resource.Status
+			status.Conditions = append(status.Conditions, cluster.Condition{Type: "LeaderCodeRunning", Status: "False", Message: message})
+			if drawn := show.Status(facts.Snapshot, text.Screen{Width: 200}); !strings.Contains(drawn, message) {
+				t.Errorf("%+v: %s", c, drawn)
+			}
+		}
+		findings := Examine(facts)
+		fit := Fit(findings, 4)
+		if said := slices.DeleteFunc(findings, func(f Finding) bool { return f.Words != message }); len(said) != 1 || !fit {
+			t.Errorf("%+v: fit: %t, %+v", c, fit, said)
 		}
 	}
 }

@@ -128,6 +128,27 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftOperatorFails", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftOperatorFails", alertstate="firing", severity="warning", namespace="games", name="denied", job="games/denied"}', value: 1}
 
+  - name: stopped code is one alert, whoever reports it, and a handover does not end it
+    interval: 30s
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x40'}
+      - {series: 'ringrift_fault{namespace="games", job="games/agents", pod="agents-0", kind="leader-code-stopped", member="agents-0"}', values: '1x19 stale'}
+      - {series: 'ringrift_fault{namespace="games", job="games/agents", pod="agents-1", kind="leader-code-stopped", member="agents-1"}', values: '_x22 1x8 stale'}
+      - {series: 'ringrift_fault{namespace="games", job="games/both", pod="both-0", kind="leader-code-stopped", member="both-0"}', values: '1x30 stale'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="both", condition="LeaderCodeRunning"}', values: '0x30 stale'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="both", condition="FaultFree"}', values: '1x40'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="operator", condition="LeaderCodeRunning"}', values: '0x30 stale'}
+      - {series: 'ringrift_fault{namespace="games", job="games/disk", pod="disk-0", kind="slow-disk", member="disk-0"}', values: '1x40'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 30s, exp_samples: []}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 11m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftLeaderCodeStopped", alertstate="firing", severity="critical", namespace="games", name="agents", job="games/agents"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftLeaderCodeStopped", alertstate="firing", severity="critical", namespace="games", name="both", job="games/both"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftLeaderCodeStopped", alertstate="firing", severity="critical", namespace="games", name="operator", job="games/operator"}', value: 1}
+      - {expr: 'ALERTS', eval_time: 19m, exp_samples: []}
+
   - name: backups that fail, that are overdue, and that work
     interval: 5m
     input_series:

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
@@ -18,6 +19,7 @@ import io.ringrift.operator.storage.MissingPods;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +81,28 @@ class ClusterActionsIT {
 
         await().until(cluster.nodes.agent(0)::successor, Optional.of("demo-2")::equals);
         cluster.awaitEvent("LeadershipHandOver", "leaderNeeds: " + needs);
+    }
+
+    @Test
+    void stoppedCodeIsOneEventAndHoldsUpNeitherAStageNorARelease() {
+        run(3, "stage: 0, rollout: {soak: 1s, verify: 1s}");
+        String words = "The leader's code does not run in demo-0.";
+        JsonObject fault = JsonObject.of("kind", "leader-code-stopped", "member", "demo-0", "message", words)
+                .putNull("peer");
+        cluster.nodes.agent(0).overrideStatus(Map.of("/faults", JsonArray.of(fault)));
+        cluster.awaitEvent("LeaderCodeStopped", words);
+
+        cluster.edit("{stage: 2}");
+        cluster.awaitStatus("stage 2", status -> Objects.equals(status.stage(), 2) && status.phase() == Phase.STABLE);
+        cluster.awaitCondition("RolledOut", "True");
+
+        assertThat(cluster.condition("LeaderCodeRunning").getStatus()).isEqualTo("False");
+        assertThat(cluster.condition("FaultFree").getStatus()).isEqualTo("True");
+        assertThat(cluster.condition("Degraded").getStatus()).isEqualTo("False");
+        assertThat(cluster.status().conditions())
+                .noneMatch(condition -> List.of("Reconciling", "Stalled").contains(condition.getType()));
+        assertThat(cluster.events("LeaderCodeStopped")).hasSize(1);
+        assertThat(cluster.events("FaultDetected")).isEmpty();
     }
 
     @Test

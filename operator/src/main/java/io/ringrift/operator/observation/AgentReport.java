@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param security whether it protects reads, and which tokens it holds
  * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}
  * @param foreignDisk the other cluster whose state is on its disk, so that it runs no Raft peer
+ * @param stoppedCode why the leader's code does not run. It is not among the faults, because it must hold up nothing
  */
 @RecordBuilder
 public record AgentReport(
@@ -53,7 +54,8 @@ public record AgentReport(
         DataDirectory dataDirectory,
         Optional<String> diskRoom,
         Optional<String> foreignDisk,
-        LeadProgram program)
+        LeadProgram program,
+        Optional<String> stoppedCode)
         implements AgentReportBuilder.With {
     public AgentReport {
         fallbacks = List.copyOf(fallbacks);

@@ -177,6 +177,7 @@ final class ClusterConditions {
                     MissingLeader.REASON,
                     "No leader is elected."
                             + Isolation.advice(seen, facts.cluster().getSpec().ports())
+                                    .or(() -> MissingLeader.awaitedFounders(facts))
                                     .map(advice -> " " + advice)
                                     .orElse("")));
         }
@@ -251,7 +252,10 @@ final class ClusterConditions {
             Optional<String> leaderless = MissingLeader.describe(facts).map(words -> "Waiting for an election.");
             String message = SoakedCondition.hasFailed(facts) && leaderless.isEmpty()
                     ? "The cluster is healthy now, but the soak has restarted; see the condition Soaked."
-                    : slowedDown.or(() -> leaderless).orElse("No problems detected.");
+                    : slowedDown
+                            .or(() -> leaderless)
+                            .or(() -> LeaderCodeCondition.remark(facts))
+                            .orElse("No problems detected.");
             conditions.put(DEGRADED, false, "AsExpected", message);
         } else {
             conditions.put(DEGRADED, true, troubles.getFirst().word(), Isolation.explain(facts, all(troubles)));
@@ -293,6 +297,7 @@ final class ClusterConditions {
         DataLossCondition.put(conditions, facts.cluster(), seen);
         DisksCondition.put(conditions, seen);
         FaultsCondition.put(conditions, seen);
+        LeaderCodeCondition.put(conditions, facts);
         SizeCondition.put(conditions, facts.cluster().getSpec().agent(), seen);
         MeshCondition.put(conditions, seen, httpPort());
         SoakedCondition.put(conditions, facts);

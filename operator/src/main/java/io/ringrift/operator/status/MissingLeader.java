@@ -41,7 +41,27 @@ final class MissingLeader {
                 + removedVoters(facts)
                         .or(() ->
                                 Isolation.advice(seen, facts.cluster().getSpec().ports()))
+                        .or(() -> awaitedFounders(facts))
                         .orElse("An election needs a majority that runs, is connected and can write to its disks."));
+    }
+
+    /** Empty unless Raft alone elects, and the voters that answer have no group yet. */
+    static Optional<String> awaitedFounders(Facts facts) {
+        ClusterObservation seen = facts.observation();
+        List<String> voters = facts.decision().assignment().base().voters();
+        List<AgentReport> present =
+                voters.stream().flatMap(voter -> seen.report(voter).stream()).toList();
+        List<String> awaited =
+                voters.stream().filter(seen.absent()::containsKey).toList();
+        boolean isNew = present.stream()
+                .allMatch(report -> report.modes().consensus().equals("raft")
+                        && report.raft()
+                                .filter(peer -> peer.group().isEmpty() && !peer.dataLost())
+                                .isPresent());
+        return isNew && !present.isEmpty() && !awaited.isEmpty()
+                ? Optional.of("A new Raft group needs every voter, not only a majority, so it waits for "
+                        + UnreachableMembers.names(awaited) + ".")
+                : Optional.empty();
     }
 
     private static Optional<String> removedVoters(Facts facts) {

@@ -67,6 +67,7 @@ public final class Transitions {
                 .ifPresent(transitions::add);
         changed(before, after, FaultsCondition.TYPE, FaultsCondition.REASON, "FaultsCleared")
                 .ifPresent(transitions::add);
+        LeaderCodeCondition.event(before, after).ifPresent(transitions::add);
         SuspensionMessages.event(before, after).ifPresent(transitions::add);
         dataLoss(before, after).ifPresent(transitions::add);
         stateEnded(before, after).ifPresent(transitions::add);

@@ -175,13 +175,25 @@ class StatusDocumentTest {
     }
 
     @Test
-    void anAgentThatSaysNothingOfItsProgramLeavesThatUnclear() {
+    void stoppedCodeIsNotAmongTheFaultsThatGatesAndBudgetsRead() {
+        AgentReport report = StatusDocument.read("""
+                {"node_id": "a", "faults": [
+                  {"kind": "leader-code-stopped", "member": "a", "message": "Stopped."},
+                  {"kind": "slow-disk", "member": "a", "message": "Slow."}]}""").report();
+
+        assertThat(report.stoppedCode()).contains("Stopped.");
+        assertThat(report.faults()).singleElement().hasFieldOrPropertyWithValue("kind", "slow-disk");
+        assertThat(report.workarounds()).containsExactly("Slow.");
+    }
+
+    @Test
+    void anAgentThatSaysNothingOfItsProgramHasNone() {
         assertThat(StatusDocument.read("{\"node_id\": \"a\", \"lead\": {\"program\": \"silent\"}}")
                         .report()
                         .program())
                 .isEqualTo(LeadProgram.SILENT);
         assertThat(StatusDocument.read("{\"node_id\": \"a\"}").report().program())
-                .isEqualTo(LeadProgram.UNCLEAR);
+                .isEqualTo(LeadProgram.NONE);
     }
 
     @Test

@@ -51,7 +51,8 @@ public final class Reports {
                 DataDirectory.WRITABLE,
                 Optional.empty(),
                 Optional.empty(),
-                LeadProgram.NONE);
+                LeadProgram.NONE,
+                Optional.empty());
     }
 
     /** The same agent, which has refused a configuration. */

@@ -41,6 +41,7 @@ import io.ringrift.operator.rollout.soak.SoakLedger;
 import io.ringrift.operator.workload.PodTemplate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -452,6 +453,60 @@ class StatusReportTest {
         assertThat(Transitions.between(during, before))
                 .extracting(Transition::reason)
                 .containsExactly("FaultsCleared");
+    }
+
+    @Test
+    void stoppedCodeIsOneEventAndLeavesTheClusterStable() {
+        String words = "The leader's code does not run in demo-2.";
+        AgentReport first = healthy("demo-0", 1, "demo-2", 4);
+        AgentReport second = healthy("demo-1", 1, "demo-2", 4);
+        ClusterObservation seen =
+                three(first, second, healthy("demo-2", 1, "demo-2", 4).withStoppedCode(Optional.of(words)));
+        RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
+        RingRiftClusterStatus during = report(cluster("{stage: 0}", before), seen, NOW);
+
+        assertThat(Transitions.between(before, during))
+                .containsExactly(new Transition(true, "LeaderCodeStopped", words));
+        assertThat(condition(during, "LeaderCodeRunning").getStatus()).isEqualTo("False");
+        assertThat(condition(during, "Degraded").getMessage()).contains("the leader's code does not run");
+        assertThat(during.phase()).isEqualTo(Phase.STABLE);
+
+        RingRiftClusterStatus unheard = report(cluster("{stage: 0}", during), three(first, second), NOW);
+        assertThat(Transitions.between(unheard, report(cluster("{stage: 0}", unheard), seen, NOW)))
+                .extracting(Transition::reason)
+                .doesNotContain("LeaderCodeStopped");
+        assertThat(report(cluster("{stage: 0}", during), allHealthy(), NOW).conditions())
+                .noneMatch(condition -> condition.getType().equals("LeaderCodeRunning"));
+    }
+
+    @Test
+    void onlyANewGroupIsSaidToWaitForEveryVoter() {
+        String waits = "A new Raft group needs every voter, not only a majority, so it waits for demo-2.";
+        RingRiftClusterStatus founding = withoutThirdVoter(Optional.empty());
+        assertThat(condition(founding, "Ready").getMessage()).contains(waits);
+        assertThat(condition(founding, "Degraded").getMessage()).contains(waits).doesNotContain("An election needs");
+
+        assertThat(condition(withoutThirdVoter(Optional.of("1-0000000a")), "Degraded")
+                        .getMessage())
+                .contains("An election needs a majority")
+                .doesNotContain(waits);
+    }
+
+    /** The status when an election is overdue at stage 4, and the two voters that run have that group's log. */
+    private static RingRiftClusterStatus withoutThirdVoter(Optional<String> group) {
+        Map<String, PodObservation> pods = new HashMap<>();
+        Map<String, AgentReply> replies = new HashMap<>();
+        for (String voter : VOTERS.subList(0, 2)) {
+            AgentReport report = healthy(voter, 1, null, 4)
+                    .withModes(new AgentReport.AgentModes(true, "swim", true, "raft"))
+                    .withRaft(Optional.of(peer(null, 0).withAvailable(false).withGroup(group)));
+            pods.put(voter, Reports.pod(voter));
+            replies.put(voter, new AgentReply.Reported(report));
+        }
+        var seen = new ClusterObservation(VOTERS, pods, replies);
+        RingRiftClusterStatus before = report(cluster("{stage: 4}", null), withVoter(true), NOW, rest(4, 1));
+        RingRiftClusterStatus electing = report(cluster("{stage: 4}", before), seen, NOW, rest(4, 1));
+        return report(cluster("{stage: 4}", electing), seen, LATER, rest(4, 1));
     }
 
     /** Of three voters demo-2 leads; whether demo-0 takes part. */
