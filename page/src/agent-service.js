@@ -84,6 +84,9 @@ function verdict(status, view, readsWork) {
   if (doubt) {
     return { ok: false, text: `The cluster may not serve, as ${status.node_id} sees it. ${sentence(doubt)}` };
   }
+  if (status.faults?.some((/** @type {{kind: string}} */ { kind }) => kind === "leader-code-stopped")) {
+    return { ok: false, text: `${status.node_id} leads, but its code does not run.` };
+  }
   return { ok: true, text: hasQueue(status) && !status.storage_problem ? "Serving a leader, keys, work and locks." : "Serving a leader only." };
 }
 

@@ -42,7 +42,9 @@ const needsLook = ({ type, status, reason }) =>
 
 /** @param {Condition} condition @param {boolean} stores whether the cluster is meant to have a state */
 const isUrgent = ({ type, reason }, stores) =>
-  type === "DataLoss" || (type === "DisksHaveRoom" && reason === "Full") || (type === "DataDurable" && stores && !CHOSEN.includes(reason));
+  ["DataLoss", "LeaderCodeRunning"].includes(type) ||
+  (type === "DisksHaveRoom" && reason === "Full") ||
+  (type === "DataDurable" && stores && !CHOSEN.includes(reason));
 
 /** @param {any} status @param {View} view @returns {import("./model.js").Service} */
 function service(status, view) {
@@ -85,6 +87,9 @@ function verdict(status, view) {
   }
   if (view.voters && condition(status, "DisksHaveRoom")?.reason === "Full") {
     return leadsBut("writes may be refused");
+  }
+  if (condition(status, "LeaderCodeRunning")?.status === "False") {
+    return leadsBut("its code does not run");
   }
   const served = !view.voters ? "a leader only" : condition(status, "DataDurable")?.reason === "NoVolumes" ? "a leader" : "a leader, keys, work and locks";
   const { failing = [] } = status.rollout ?? {};

@@ -121,7 +121,7 @@ function detail({ namespace, name, stage: wanted, status, members: seen = [], wo
     conditions: troubles,
     explains: false,
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
-    progress: clauses([progressOf(rollout, view), soak(conditions) ?? ""].filter(Boolean), ". "),
+    progress: clauses([rollout.message ?? "", soak(conditions) ?? ""].filter(Boolean), ". "),
     gates: gates(status, view),
     asked: "as reported by the agents that answer the operator",
     work: view.leader.id === null || view.raftTrouble?.certain ? null : work,
@@ -133,17 +133,6 @@ function detail({ namespace, name, stage: wanted, status, members: seen = [], wo
     events: newestFirst(history.map(past)),
     otherEvents: `Failures and new leaders are ${agentPage ? "printed in the terminal." : `Events: kubectl events -n ${namespace} --for rrc/${name}`}`,
   };
-}
-
-/**
- * A gate takes the last answer of a frozen agent for a present one. A recorded failure is about the past, and keeps its words.
- * @param {{message?: string, failure?: string}} rollout @param {import("./view.js").View} view
- */
-function progressOf({ message = "", failure = "" }, { members }) {
-  const isAlive = (/** @type {string} */ name) => members.some(({ id, state }) => id === name && state === "ALIVE");
-  return message.replace(/(\S+) suspected or failed, but it answers/g, (claim, name) =>
-    isAlive(name) || failure.includes(claim) ? claim : `${name} suspected or failed`,
-  );
 }
 
 /** What the soak has counted, while it runs. @param {{type: string, reason: string, message: string}[]} conditions */

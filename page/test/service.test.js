@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { gatesOf, serviceOf, viewOfAgent } from "../src/agent-service.js";
 import { gates } from "../src/gates.js";
 import { clauses, stageInWords } from "../src/model.js";
+import { serviceOf as serviceOfCluster } from "../src/operator-service.js";
 import { viewOfStatus } from "../src/operator-view.js";
 import { inWords } from "../src/steps.js";
 import { clock, piecesOf, withLocalTimes } from "../src/text.js";
@@ -99,6 +100,21 @@ test("on the operator's page, a member counts while it is wanted, and silence al
     return [...new Set(gates(status, viewOfStatus(status, [])).map(({ verdict }) => verdict))];
   };
   assert.deepEqual([verdicts(3), verdicts(0)], [["unknown"], ["unknown", "fail"]]);
+});
+
+test("both pages say that the leader's code does not run", () => {
+  const message = "The leader's code does not run in a.";
+  const ofAgent = { ...agentStatus(["a"]), faults: [{ kind: "leader-code-stopped", member: "a", message }] };
+  const ofCluster = {
+    membership: { mode: "swim", members: 3, alive: 3 },
+    consensus: { mode: "bully", leader: "a", epoch: 2, source: "bully" },
+    conditions: [{ type: "LeaderCodeRunning", status: "False", reason: "LeaderCodeStopped", message }],
+  };
+  for (const { service, alerts } of [serviceOf(ofAgent, viewOfAgent(ofAgent, new Map()), true), serviceOfCluster(ofCluster, viewOfStatus(ofCluster, []), 2)]) {
+    assert.equal(service.ok, false);
+    assert.match(service.text, /^a leads, but its code does not run\./);
+    assert.deepEqual(alerts, [message]);
+  }
 });
 
 test("steps name members, and no numbers of processes", () => {

@@ -172,8 +172,11 @@ final class Gates {
         reports.forEach((node, report) -> report.notAlive().stream()
                 .filter(reports::containsKey)
                 .sorted()
-                .forEach(victim ->
-                        wrong.add(node, "considers", "consider", victim + " suspected or failed, but it answers")));
+                .forEach(victim -> wrong.add(
+                        node,
+                        "considers",
+                        "consider",
+                        victim + " suspected or failed, but it answered when last asked")));
         return wrong.gate(Name.NO_FALSE_FAILURE, Verdict.FAIL);
     }
 }
