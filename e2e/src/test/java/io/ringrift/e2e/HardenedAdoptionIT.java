@@ -1,13 +1,13 @@
 package io.ringrift.e2e;
 
+import static io.ringrift.e2e.AdoptedWeb.PODS;
 import static io.ringrift.e2e.Fleet.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class HardenedAdoptionIT {
     private static final String NAMESPACE = "hardened-adoption";
-    private static final List<String> PODS = List.of("web-0", "web-1", "web-2");
 
     /** The third restart comes after a back-off that outlasts the operator's patience with a container. */
     private static final int CRASHES = 3;
@@ -27,22 +26,6 @@ class HardenedAdoptionIT {
             trap 'exit 0' TERM
             echo ok >/data/index.html
             httpd -f -p 8080 -h /data & wait
-            """;
-
-    private static final String EXPORTER = """
-            trap 'exit 0' TERM
-            until [ -e /data/broken ]; do sleep 1 & wait; done
-            exit 1
-            """;
-
-    /** It outlives its program, so Kubernetes sees nothing when that dies. */
-    private static final String ENTRYPOINT = """
-            import pathlib, signal, subprocess, sys
-            signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-            program = subprocess.Popen([sys.executable, "-c", sys.argv[1]])
-            pathlib.Path("/data/pid").write_text(str(program.pid))
-            program.wait()
-            signal.pause()
             """;
 
     private static final String APPLICATION = """
@@ -87,20 +70,15 @@ class HardenedAdoptionIT {
                     Release.image("helper"),
                     Release.image("worker"),
                     TextNode.valueOf(WEB),
-                    TextNode.valueOf(EXPORTER),
-                    TextNode.valueOf(ENTRYPOINT),
+                    TextNode.valueOf(FailingContainers.EXPORTER),
+                    TextNode.valueOf(FailingContainers.ENTRYPOINT),
                     TextNode.valueOf(SharedRing.LEADER));
 
-    private RingRift ring;
+    @AutoClose
+    private AdoptedWeb web;
 
-    @AfterEach
-    void remove() {
-        if (ring != null) {
-            // The finalizer needs the operator, which is uninstalled after the last test.
-            ring.kubectl("delete", "statefulset/web", "rrc/ring", "--timeout=60s");
-            ring.close();
-        }
-    }
+    private RingRift ring;
+    private FailingContainers containers;
 
     @Test
     void itsServiceAnswersThroughoutAndOnlyItsProgramMovesTheLeader(Kubernetes kubernetes, Release release) {
@@ -114,16 +92,16 @@ class HardenedAdoptionIT {
         ring.walkTo(4);
         Fleet.withClient(ring, client -> client.keys().put("kept", 42));
 
-        inPod(leader, "web", "touch /data/broken");
-        eventually("the exporter's crashes").until(() -> restartsOfExporter(leader) >= CRASHES);
+        containers.breakExporter(leader);
+        eventually("the exporter's crashes").until(() -> containers.restartsOfExporter(leader) >= CRASHES);
         assertThat(ring.leader()).isEqualTo(leader);
         assertThat(starts()).isEqualTo(starts);
 
-        inPod(leader, "app", "kill -9 $(read pid </data/pid; echo $pid)");
+        containers.killProgram(leader);
         eventually("another leader").until(() -> !List.of("null", leader).contains(String.valueOf(ring.leader())));
         String successor = awaitFunctionAtLeader();
         starts.add(successor);
-        inPod(leader, "web", "rm /data/broken");
+        containers.repairExporter(leader);
         ring.awaitReadyWith(PODS.size());
         Fleet.withClient(ring, client -> assertThat(client.keys().get("kept")).isPresent());
 
@@ -136,11 +114,11 @@ class HardenedAdoptionIT {
 
     private Caller startApplication(Kubernetes kubernetes) {
         kubernetes.loadWorkerImage();
-        kubernetes.kubectl("create", "namespace", NAMESPACE).ok();
-        ring = new RingRift(kubernetes, NAMESPACE, "ring");
-        kubernetes.kubectlWith(APPLICATION, "apply", "-n", NAMESPACE, "-f", "-").ok();
+        web = AdoptedWeb.create(kubernetes, NAMESPACE, APPLICATION);
+        ring = web.ring();
+        containers = new FailingContainers(ring);
         var caller = new Caller(ring);
-        eventually("the application").until(() -> ring.behind("web").equals(PODS));
+        web.awaitPods();
         eventually("a first answer").until(() -> caller.log().getLast().equals("served"));
         return caller;
     }
@@ -149,37 +127,16 @@ class HardenedAdoptionIT {
     private void adopt() {
         ring.kubectl("annotate", "statefulset", "web", "ringrift.io/inject=ring")
                 .ok();
-        ring.apply("{stage: 0, workloadRef: {kind: StatefulSet, name: web, stateVolume: data},"
-                        + " rollout: {soak: 0s, verify: 1s}}")
-                .ok();
-        ring.kubectl("wait", "--for=condition=RolledOut", "rrc/ring", "--timeout=170s")
-                .ok();
+        web.adopt("{stage: 0, workloadRef: {kind: StatefulSet, name: web, stateVolume: data},"
+                + " rollout: {soak: 0s, verify: 1s}}");
     }
 
     private String awaitFunctionAtLeader() {
         return eventually("the leader's function")
-                .until(ring::leader, leader -> log(leader).contains("leading " + ring.epoch() + " "));
+                .until(ring::leader, leader -> containers.leads(leader, "app", ring.epoch()));
     }
 
-    /** The pod of each start of the leader's function. */
     private List<String> starts() {
-        return PODS.stream()
-                .flatMap(pod -> log(pod).lines().filter("started"::equals).map(_ -> pod))
-                .toList();
-    }
-
-    private String log(String pod) {
-        return ring.kubectl("logs", pod, "-c", "app").out();
-    }
-
-    private int restartsOfExporter(String pod) {
-        return ring.pod(pod).getStatus().getContainerStatuses().stream()
-                .filter(container -> container.getName().equals("exporter"))
-                .mapToInt(ContainerStatus::getRestartCount)
-                .sum();
-    }
-
-    private void inPod(String pod, String container, String script) {
-        ring.kubectl("exec", pod, "-c", container, "--", "sh", "-c", script).ok();
+        return containers.starts(PODS, "app");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 @Order(4)
 class IsolatedAdoptionIT {
     private static final String NAMESPACE = "isolated-adoption";
-    private static final List<String> PODS = List.of("web-0", "web-1", "web-2");
 
     private static final String WEB = """
             trap 'exit 0' TERM
@@ -72,30 +71,20 @@ class IsolatedAdoptionIT {
                 - {name: caller, image: "%1$s", command: [/bin/sh, -c, %3$s], volumeMounts: [{name: www, mountPath: /www}]}
             """.formatted(Release.image("helper"), TextNode.valueOf(WEB), TextNode.valueOf(CALLER));
 
-    private RingRift ring;
+    @AutoClose
+    private AdoptedWeb web;
 
-    @AfterEach
-    void remove() {
-        if (ring != null) {
-            // The finalizer needs the operator, which is uninstalled after the last test.
-            ring.kubectl("delete", "statefulset/web", "rrc/ring", "--timeout=60s");
-            ring.close();
-        }
-    }
+    private RingRift ring;
 
     @Test
     void itsServiceAnswersThroughoutAndOnlyItsOwnerIsolatesIt(Kubernetes kubernetes, Release release) {
-        kubernetes.kubectl("create", "namespace", NAMESPACE).ok();
-        ring = new RingRift(kubernetes, NAMESPACE, "ring");
-        kubernetes.kubectlWith(APPLICATION, "apply", "-n", NAMESPACE, "-f", "-").ok();
-        eventually("the application").until(() -> ring.behind("web").equals(PODS));
+        web = AdoptedWeb.create(kubernetes, NAMESPACE, APPLICATION);
+        ring = web.ring();
+        web.awaitPods();
         eventually("a first answer").until(() -> calls().getLast().equals("served"));
         int before = calls().size();
 
-        ring.apply("{stage: 0, workloadRef: {name: web}, rollout: {soak: 0s, verify: 1s, steps: [\"100%\"]}}")
-                .ok();
-        ring.kubectl("wait", "--for=condition=RolledOut", "rrc/ring", "--timeout=170s")
-                .ok();
+        web.adopt("{stage: 0, workloadRef: {name: web}, rollout: {soak: 0s, verify: 1s, steps: [\"100%\"]}}");
         // Stage 3 uses all three of the agents' ports.
         ring.walkTo(3);
 
