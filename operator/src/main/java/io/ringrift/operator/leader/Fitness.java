@@ -23,7 +23,7 @@ final class Fitness {
     /** A program that fails excuses a leader's containers, but does not make their pod a better one. */
     boolean doesBetter(PodObservation pod, PodObservation leader) {
         boolean works = containersWork(pod) || (isExcused(pod) && program(pod) == LeadProgram.ASKING);
-        return works && !program(pod).yieldsTo(program(leader));
+        return works && !program(pod).yieldsTo(program(leader)) && tasks(pod) >= tasks(leader);
     }
 
     /** Whether a container that is down or has restarted says nothing against the pod. */
@@ -37,6 +37,10 @@ final class Fitness {
 
     LeadProgram program(PodObservation pod) {
         return seen.report(pod.name()).map(AgentReport::program).orElse(LeadProgram.NONE);
+    }
+
+    private int tasks(PodObservation pod) {
+        return seen.report(pod.name()).map(AgentReport::leadTasks).orElse(0);
     }
 
     private boolean containersWork(PodObservation pod) {

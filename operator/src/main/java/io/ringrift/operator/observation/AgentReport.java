@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param security whether it protects reads, and which tokens it holds
  * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}
  * @param foreignDisk the other cluster whose state is on its disk, so that it runs no Raft peer
+ * @param leadTasks how many of its programs could run their function
  * @param stoppedCode why the leader's code does not run. It is not among the faults, because it must hold up nothing
  */
 @RecordBuilder
@@ -55,6 +56,7 @@ public record AgentReport(
         Optional<String> diskRoom,
         Optional<String> foreignDisk,
         LeadProgram program,
+        int leadTasks,
         Optional<String> stoppedCode)
         implements AgentReportBuilder.With {
     public AgentReport {

@@ -175,6 +175,12 @@ class StatusDocumentTest {
     }
 
     @Test
+    void readsHowManyTasksCouldLead() {
+        String status = "{\"node_id\": \"a\", \"lead\": {\"tasks\": 2}}";
+        assertThat(StatusDocument.read(status).report().leadTasks()).isEqualTo(2);
+    }
+
+    @Test
     void stoppedCodeIsNotAmongTheFaultsThatGatesAndBudgetsRead() {
         AgentReport report = StatusDocument.read("""
                 {"node_id": "a", "faults": [

@@ -38,6 +38,7 @@ class LeaderPlannerTest {
     private Set<String> goingSoon = Set.of();
     private Set<String> leaving = Set.of();
     private BiFunction<String, Integer, String> programs = (pod, at) -> "none";
+    private Map<String, Integer> tasks = Map.of();
     private boolean drill;
     private boolean agentsObey = true;
     private int second;
@@ -182,6 +183,15 @@ class LeaderPlannerTest {
         assertThat(moves).hasSize(expected);
     }
 
+    @Test
+    void anUnreadyLeaderMovesOnlyToAPodWithAsManyTasks() {
+        needs = LeaderNeeds.READY_WORKLOAD;
+        programs = (pod, at) -> "asking";
+        tasks = Map.of("demo-0", 2, "demo-1", 1, "demo-2", 1, "demo-3", 2);
+        run(60, (pod, at) -> pod.equals("demo-0") ? UNREADY : UP);
+        assertThat(moves).containsExactly("10 demo-3");
+    }
+
     private static WorkloadState crashing(int at, int period, int down) {
         return crashing(at, period, down, at);
     }
@@ -219,8 +229,9 @@ class LeaderPlannerTest {
     }
 
     private AgentReport report(String member) {
-        AgentReport report =
-                Reports.healthy(member, 1, leader, 4).withProgram(LeadProgram.of(programs.apply(member, second)));
+        AgentReport report = Reports.healthy(member, 1, leader, 4)
+                .withProgram(LeadProgram.of(programs.apply(member, second)))
+                .withLeadTasks(tasks.getOrDefault(member, 0));
         return voters.isEmpty()
                 ? report
                 : Reports.withRaft(report, Reports.peer(leader, 1, voters.toArray(String[]::new)))

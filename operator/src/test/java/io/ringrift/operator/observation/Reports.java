@@ -52,6 +52,7 @@ public final class Reports {
                 Optional.empty(),
                 Optional.empty(),
                 LeadProgram.NONE,
+                0,
                 Optional.empty());
     }
 
