@@ -34,7 +34,8 @@ spec:
                       print(f"{socket.gethostname()} has led since {since}, now in epoch {cluster.epoch}", flush=True)
                       cluster.sleep(1)
 
-              ringrift.Client().lead(start)
+              if __name__ == "__main__":
+                  ringrift.Client().lead(start)
           resources:
             requests:
               cpu: 10m

@@ -31,10 +31,11 @@ spec:
               def owner(shard: int, peers: list[ringrift.Peer]) -> ringrift.Peer:
                   return max(peers, key=lambda peer: hashlib.sha256(f"{peer.node_id}/{shard}".encode()).digest())
 
-              signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-              for peers in ringrift.Client().peers():
-                  mine = [shard for shard in range(64) if peers and owner(shard, peers).is_self]
-                  print("shards:", mine, flush=True)
+              if __name__ == "__main__":
+                  signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+                  for peers in ringrift.Client().peers():
+                      mine = [shard for shard in range(64) if peers and owner(shard, peers).is_self]
+                      print("shards:", mine, flush=True)
           resources:
             requests:
               cpu: 10m

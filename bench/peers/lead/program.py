@@ -30,4 +30,5 @@ def start(cluster: ringrift.Client) -> None:
     raise OSError("The disk is full.")
 
 
-ringrift.Client().lead(start, fenced=sys.argv[1] == "fenced", release_on_return=True)
+if __name__ == "__main__":
+    ringrift.Client().lead(start, fenced=sys.argv[1] == "fenced", release_on_return=True)

@@ -27,7 +27,7 @@ def shards_example(page: str, language: str) -> str:
     examples = blocks(page, language)
     with_locks = next(block for block in examples if '"shard-' in block)
     # In Python, it continues the imports and `owner` of the page's first example.
-    return examples[0].partition("signal.signal(")[0] + with_locks if language == "python" else with_locks
+    return examples[0].partition("if __name__")[0] + with_locks if language == "python" else with_locks
 
 
 def write_files(directory: Path, files: dict[str, str]) -> None:

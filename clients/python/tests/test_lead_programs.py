@@ -275,8 +275,8 @@ def test_one_process_of_a_program_leads_and_another_takes_over(programs: Program
 def test_the_manuals_scheduler_submits_one_item_in_each_period(
     client: ringrift.Client, work_type: str, example: str
 ) -> None:
-    names: dict[str, Any] = {}
-    exec(example.replace('"invoice', f'"{work_type}').partition("ringrift.Client().lead")[0], names)
+    names: dict[str, Any] = {"__name__": "example"}
+    exec(example.replace('"invoice', f'"{work_type}'), names)
     period, schedule = names["PERIOD"], names["schedule"]
     now = 10.5 * period
     names["time"] = SimpleNamespace(time=lambda: now)
