@@ -8,6 +8,7 @@ import io.ringrift.client.LeadTask;
 import io.ringrift.client.Leadership;
 import io.ringrift.client.RingRift;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +157,24 @@ class LeadIT {
         first.close();
         expect("stop", "twin");
         assertThat(children).noneMatch(Process::isAlive);
+    }
+
+    @Test
+    @Tag("long")
+    void aTaskThatKeepsFailingInOnePodRunsInAnother() throws Exception {
+        AgentProcess first = start(new AgentCluster(root, 2, Map.of()));
+        AgentProcess second = cluster.agent(first.nodeId().equals("n-0") ? "n-1" : "n-0");
+        CompletableFuture<Long> firstFailure = new CompletableFuture<>();
+        lead(options(first), client -> {
+            firstFailure.complete(System.nanoTime());
+            throw new IOException("The disk is full.");
+        });
+        lead(second, options -> options);
+
+        expect("start " + second.nodeId());
+
+        assertThat(Duration.ofNanos(System.nanoTime() - firstFailure.get(0, TimeUnit.SECONDS)))
+                .isBetween(Duration.ofSeconds(15), Duration.ofSeconds(45));
     }
 
     @Test

@@ -12,15 +12,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The requests of one client, which are made under its epoch and repeated for as long as it has patience. */
-record Api(Transport transport, Optional<Long> epoch, Patience patience) {
+record Api(Transport transport, Optional<Long> epoch, Patience patience, Map<String, String> headers) {
     private static final int PAGE = 1_000;
 
+    Api(Transport transport, Optional<Long> epoch, Patience patience) {
+        this(transport, epoch, patience, Map.of());
+    }
+
+    Api withHeader(String name, String value) {
+        return new Api(transport, epoch, patience, Map.of(name, value));
+    }
+
     Api with(Patience other) {
-        return new Api(transport, epoch, other);
+        return new Api(transport, epoch, other, headers);
     }
 
     Api under(Optional<Long> other) {
-        return new Api(transport, other, patience);
+        return new Api(transport, other, patience, headers);
     }
 
     JsonNode get(String target) {
@@ -70,7 +78,8 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
     }
 
     private JsonNode send(String method, String target, Optional<Object> body, Optional<String> key, Duration wait) {
-        return transport.send(new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience));
+        return transport.send(
+                new Transport.Call(method, target, body.map(Json::write), key, epoch, headers, wait, patience));
     }
 
     /** Every item of a list that comes in pages; one is asked for when those before it are used up. */

@@ -18,7 +18,11 @@ final class ErrorText {
     }
 
     /** Empty if the exception's own methods fail, in which case a logger would fail on it too. */
-    static Optional<String> stackTrace(Throwable thrown) {
+    static Optional<Throwable> ifPrintable(Throwable thrown) {
+        return stackTrace(thrown).map(_ -> thrown);
+    }
+
+    private static Optional<String> stackTrace(Throwable thrown) {
         try {
             StringWriter text = new StringWriter();
             thrown.printStackTrace(new PrintWriter(text));

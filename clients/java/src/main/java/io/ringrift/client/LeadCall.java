@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -26,7 +25,7 @@ final class LeadCall {
     private LeadCall(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop) {
         this.term = term;
         this.running = Threads.daemon("ringrift-lead", () -> run(task, cluster));
-        this.onStop = Threads.daemon("ringrift-lead-on-stop", onStop);
+        this.onStop = Threads.daemon("ringrift-lead-on-stop", () -> runOnStop(onStop));
     }
 
     static LeadCall start(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop) {
@@ -126,7 +125,7 @@ final class LeadCall {
                 Log.write(Level.WARNING, "The leader task has ended: " + refused.getMessage());
                 failed = true;
             } else if (!isInterrupt || !term.isOver()) {
-                Log.write(Level.ERROR, "The leader task threw an exception: " + ErrorText.of(thrown));
+                Log.threw("The leader task", thrown);
                 failed = true;
             }
         } finally {
@@ -134,11 +133,19 @@ final class LeadCall {
         }
     }
 
+    private static void runOnStop(Runnable onStop) {
+        try {
+            onStop.run();
+        } catch (RuntimeException | Error thrown) {
+            Log.threw("The leader's onStop action", thrown);
+        }
+    }
+
     /** A deleted pod loses its leadership and is closed at about the same time, so an interrupt does not end this wait. */
     private static boolean await(BooleanSupplier condition, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean() && end - System.nanoTime() > 0) {
-            Interrupts.deferred(() -> LockSupport.parkNanos(POLL.toNanos()));
+            Interrupts.park(POLL);
         }
         return condition.getAsBoolean();
     }

@@ -10,6 +10,8 @@ import java.util.Set;
 
 /** Threads and processes that run users' code during one unbroken leadership, and are stopped together. Thread-safe. */
 final class LeadTerm {
+    private static final Duration POLL = Duration.ofMillis(10);
+
     private final LeaderWatch watch;
     private final Set<Thread> threads = new HashSet<>();
     private final Map<Thread, Long> sawEndAt = new HashMap<>();
@@ -63,8 +65,18 @@ final class LeadTerm {
         return over;
     }
 
-    /** Answers users' code, which begins its clean-up next. A pending interrupt would break that, so it is put off. */
-    synchronized boolean isStopping() {
+    /** Answers users' code. After a long stall, that may wake up before the watch does, and so has to wait for it. */
+    boolean isStopping() {
+        if (watch.isOverdue()) {
+            while (!isOver() && watch.epoch().isEmpty()) {
+                Interrupts.park(POLL);
+            }
+        }
+        return checkEnd();
+    }
+
+    /** The code begins its clean-up next. A pending interrupt would break that, so it is put off. */
+    private synchronized boolean checkEnd() {
         if (over && hasEntered() && sparing) {
             Thread thread = Thread.currentThread();
             long now = System.nanoTime();

@@ -24,12 +24,16 @@ final class LeaderWatch {
 
     private static final Duration STALL = Duration.ofMillis(500);
 
+    /** An agent hands over after 10 s without a request, and the last one may have come 0.5 s before its answer. */
+    private static final Duration OVERDUE_AFTER = Duration.ofSeconds(9);
+
     private final Api agent;
     private final Duration grace;
     private final boolean fenced;
     private final String name;
     private final boolean needsToken;
     private final Tenure tenure;
+    private final FailureStreak streak = new FailureStreak();
     private final String task;
     private final Thread asking = Threads.daemon("ringrift-lead-watch", this::ask);
     private volatile boolean registers = true;
@@ -37,13 +41,15 @@ final class LeaderWatch {
     private long woke = System.nanoTime();
 
     private long refusals;
+    private boolean notedNobody;
+    private boolean notedLeader;
 
     /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
     private OptionalLong looked = OptionalLong.of(woke);
 
     private LeaderWatch(
             Transport transport, Duration grace, boolean fenced, Optional<String> name, String defaultName) {
-        this.agent = new Api(transport, Optional.empty(), PATIENCE);
+        this.agent = new Api(transport.withOwnConnections(), Optional.empty(), PATIENCE);
         this.grace = grace;
         this.fenced = fenced;
         this.name = name.orElse(defaultName);
@@ -130,12 +136,26 @@ final class LeaderWatch {
         return tenure.latestEpoch();
     }
 
-    /** @param taskEnded nothing of the task runs any more, so the successor may start */
+    /** Whether the agent's last confirmation is so old that another pod may lead by now. */
+    synchronized boolean isOverdue() {
+        return tenure.sinceConfirmed(System.nanoTime()).compareTo(OVERDUE_AFTER) > 0;
+    }
+
+    FailureStreak streak() {
+        return streak;
+    }
+
+    /**
+     * Closes the connection too, by which the agent knows that this program has stopped asking.
+     *
+     * @param taskEnded nothing of the task runs any more, so the successor may start
+     */
     void close(boolean taskEnded) {
         asking.interrupt();
         if (taskEnded && registers) {
             Interrupts.deferred(this::release);
         }
+        agent.transport().disconnect();
     }
 
     private void release() {
@@ -195,11 +215,23 @@ final class LeaderWatch {
         Leader leader = Leader.of(answer);
         long sinceEpoch = answer.path("since_epoch").asLong();
         tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, look());
+        if (!leader.isSelf() && sinceEpoch == 0 && !hasStarted && !tenure.isSuperseded()) {
+            noteWait(leader.nodeId());
+        }
         // An agent names its first epoch only while it leads. One such answer may come from a lapse of its lease.
         if (sinceEpoch > 0 && !leader.isSelf() && !hasStarted && ++refusals == 2) {
             noteSibling();
         }
         notifyAll();
+    }
+
+    /** Logs once who leads, and once before that if nobody does. */
+    private void noteWait(Optional<String> leader) {
+        if (!notedLeader && (leader.isPresent() || !notedNobody)) {
+            notedNobody = true;
+            notedLeader = leader.isPresent();
+            Log.write(Level.INFO, "Waiting for leadership: " + leader.orElse("nobody") + " leads.");
+        }
     }
 
     private static void noteSibling() {
@@ -216,15 +248,16 @@ final class LeaderWatch {
 
     /** Returns nothing once, when the agent has refused to register the task. */
     private Optional<JsonNode> request() {
+        Api reporting = streak.isLasting(System.nanoTime()) ? agent.withHeader("Ringrift-Failure", "error") : agent;
         if (!registers) {
-            return Optional.of(agent.get("/leader?lead=true"));
+            return Optional.of(reporting.get("/leader?lead=true&name=" + Api.segment(name)));
         }
         Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
         if (needsName()) {
             body.put("name", name);
         }
         try {
-            return Optional.of(agent.repeat(task + "/renew", body, ASK_EVERY));
+            return Optional.of(reporting.repeat(task + "/renew", body, ASK_EVERY));
         } catch (ApiException refused) {
             if (!refused.is("UNAUTHORIZED", "FORBIDDEN")) {
                 throw refused;

@@ -14,9 +14,6 @@ import java.util.function.Function;
  */
 public final class Leadership implements AutoCloseable {
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-    private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
     private final Transport agent;
     private final Function<LeadTerm, RingRift> clientOf;
@@ -207,17 +204,16 @@ public final class Leadership implements AutoCloseable {
         LeadCall call = startCall(watch);
         current = Optional.of(new Current(watch, jobs));
         boolean ended = true;
-        Duration pause = FIRST_PAUSE;
         try {
             while (watch.leadsUntil(call::hasFailed)) {
                 ended &= call.stop(Optional.empty(), grace);
-                pause = call.age().compareTo(STABLE_AFTER) > 0 ? FIRST_PAUSE : pause;
+                Duration pause = watch.streak().failed(call.age(), System.nanoTime());
                 Log.write(Level.WARNING, "Restarting the leader task in " + pause.toSeconds() + " s.");
                 long restart = System.nanoTime() + pause.toNanos();
                 if (!watch.leadsUntil(() -> System.nanoTime() - restart >= 0)) {
                     break;
                 }
-                pause = Patience.shorter(pause.multipliedBy(2), LONGEST_PAUSE);
+                watch.streak().restarted();
                 call = startCall(watch);
             }
             Log.write(Level.WARNING, "Lost leadership (epoch " + jobs.epoch() + ").");

@@ -152,9 +152,7 @@ public final class Lock implements AutoCloseable {
     public void onLost(Runnable action) {
         holder.spare();
         lost.thenRun(action).exceptionally(failure -> {
-            Log.write(
-                    Level.ERROR,
-                    "The onLost action of the lock " + name() + " threw an exception: " + ErrorText.of(failure));
+            Log.threw("The onLost action of the lock " + name(), failure);
             return null;
         });
     }

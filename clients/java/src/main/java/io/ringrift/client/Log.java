@@ -20,6 +20,12 @@ final class Log {
         write(level, message, Optional.empty());
     }
 
+    /** Logs an exception of the user's code as an error. */
+    static void threw(String what, Throwable thrown) {
+        String summary = ErrorText.of(thrown).lines().findFirst().orElse("");
+        write(Level.ERROR, what + " threw an exception: " + summary, ErrorText.ifPrintable(thrown));
+    }
+
     /** Error trackers take the stack trace from the exception, and group events by it. */
     static void write(Level level, String message, Optional<Throwable> cause) {
         if (!exiting) {

@@ -74,6 +74,11 @@ final class Tenure {
         return Duration.ofNanos(end - now);
     }
 
+    /** The age of that answer. */
+    Duration sinceConfirmed(long now) {
+        return LOST_AFTER.minus(trustedFor(now));
+    }
+
     /** The epoch under which code may start now. */
     OptionalLong epoch(long now) {
         return !superseded && now - start >= 0 && now - end < 0 ? epoch : OptionalLong.empty();
