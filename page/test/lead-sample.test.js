@@ -120,6 +120,29 @@ test("the HTTP loop is the one that the manual shows", async () => {
 });
 
 if (LONG) {
+  test("the HTTP loop pauses after each failure, and its work moves to a pod where it runs", () =>
+    withAgents(2, {}, async (agents) => {
+      const leader = await until("the leader", async () => (await agents[0]?.get("/leader")).leader);
+      const source = await readFile(SAMPLE, "utf8");
+      const failing = source.replace('console.log("started', 'console.log("failed"); throw "The disk is full."; $&');
+      /** @type {string[]} */
+      const lines = [];
+      const children = agents.map((agent) => {
+        const env = { RINGRIFT_URL: agent.url, RINGRIFT_CLUSTER_AUTH_TOKEN: TOKEN };
+        const options = ["--input-type=module", "--eval", agent.node === leader ? failing : source];
+        const child = spawn(process.execPath, options, { env, stdio: ["ignore", "pipe", "ignore"] });
+        createInterface(child.stdout).on("line", (line) => lines.push(line));
+        return child;
+      });
+      try {
+        await until("a start in the other pod", async () => lines.some((line) => line.startsWith("started")));
+        const failures = lines.filter((line) => line === "failed").length;
+        assert.ok(failures === 4 || failures === 5, `it starts after 0, 1, 3, 7 and 15 s, not ${failures} times`);
+      } finally {
+        children.forEach((child) => child.kill("SIGKILL"));
+      }
+    }));
+
   test("the HTTP loop works through a rise to stage 4 and a pause, and never beside its successor", () =>
     withPrograms(async (programs, leader) => {
       await programs.goToStage4();

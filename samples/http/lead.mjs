@@ -8,6 +8,7 @@ const AGENT = process.env.RINGRIFT_URL ?? "http://127.0.0.1:8770";
 const TOKEN_FILE = process.env.RINGRIFT_CLUSTER_AUTH_TOKEN_FILE;
 const NAME = "reports"; // Of the processes in one pod that use this name, only one leads.
 const GRACE_MS = 5000; // This is the longest that work() needs to stop. Use the same value in all pods.
+let failingFrom = Infinity; // From this time on, the agent is told that work() keeps failing.
 
 /** Replace this with your own code. @param {number} epoch @param {AbortSignal} signal */
 async function work(epoch, signal) {
@@ -21,6 +22,7 @@ async function post(path, body) {
   try {
     const token = TOKEN_FILE ? readFileSync(TOKEN_FILE, "utf8").trim() : process.env.RINGRIFT_CLUSTER_AUTH_TOKEN;
     const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
+    if (performance.now() >= failingFrom) Object.assign(headers, { "Ringrift-Failure": "error" });
     const request = { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(2000) };
     const response = await fetch(AGENT + path, request);
     if (!response.ok) throw new Error(await response.text());
@@ -28,6 +30,17 @@ async function post(path, body) {
   } catch (error) {
     console.error(`POST ${AGENT}${path}: ${error}`);
     await sleep(500);
+  }
+}
+
+/** Starts work() again after each failure, with a doubling pause. @param {number} epoch @param {AbortSignal} signal */
+async function keepWorking(epoch, signal) {
+  for (let failures = 0, first = 0; !signal.aborted; failingFrom = Infinity) {
+    const began = performance.now();
+    try { return await work(epoch, signal); } catch (error) { console.error(error); }
+    if (failures === 0 || performance.now() - began > 60_000) [failures, first] = [0, performance.now()];
+    if (++failures >= 3) failingFrom = first + 15_000;
+    await sleep(Math.min(500 * 2 ** failures, 30_000), null, { signal }).catch(() => {});
   }
 }
 
@@ -47,7 +60,7 @@ async function leadOnce(stop) {
     expiry = setTimeout(() => stop.abort(), trustedFor);
     first ??= { epoch: answer.epoch, at: performance.now() };
     if (answer.may_start || sent - first.at >= GRACE_MS + 3000) { // Rule 1
-      running ??= work(answer.epoch, stop.signal).catch(console.error).finally(() => stop.abort());
+      running ??= keepWorking(answer.epoch, stop.signal).finally(() => stop.abort());
     }
   }
   await running; // Rule 4
