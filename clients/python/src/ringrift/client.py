@@ -28,7 +28,7 @@ from .signals import on_signals
 from .work_queue import WorkQueue
 from .worker import Work
 from .worker.execution import Handler
-from .worker.startup import log_by_default, refuse_green_threads
+from .worker.startup import log_by_default, refuse_green_threads, refuse_in_import
 
 _Portal = Portal[AsyncClient]
 _Choose = Callable[[AsyncClient], AsyncClient]
@@ -198,6 +198,7 @@ class Client:
             derived from the function and the command line
         :raises CleanupCutShort: a clean-up took longer than `grace`
         """
+        refuse_in_import("lead", "leader")
         log_by_default()
         self._block(self._leader(on_start, on_stop, grace, fenced, release_on_return, name))
 

@@ -10,10 +10,11 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from .cleanups import enclosing_statements, is_last_clean_up, stack_of
+from .confirmation import Confirmation
 from .errors import StaleEpoch
 from .exiting import exit_now
 from .process.hooks import note_waiting_for_stop
@@ -28,6 +29,8 @@ log = logging.getLogger("ringrift")
 # Even without a grace period, an interrupted function needs a moment.
 _SHORTEST_GRACE = 0.2
 _REPEAT_SECONDS = 1.0
+# After a stall, the client has an answer or begins the stop within 1 s, unless its event loop is still blocked.
+_CONFIRM_SECONDS = 1.5
 # The event loop keeps only weak references to its tasks.
 _overdue: set[asyncio.Task[None]] = set()
 _call: ContextVar[LeadCall] = ContextVar("ringrift_lead_call")
@@ -41,8 +44,12 @@ class CallState:
     stopping: bool = False
     interrupted: bool = False
     readers: StopReaders | None = None
+    confirmation: Confirmation = field(default_factory=Confirmation)
 
     def read_stopping(self) -> bool:
+        if self.confirmation.is_overdue():
+            for nap in self._naps_until_confirmed(_CONFIRM_SECONDS if self.confirmation.can_block() else 0):
+                time.sleep(nap)
         stopping = self.stopping
         if self.readers is not None:
             note_waiting_for_stop()
@@ -63,11 +70,23 @@ class CallState:
         cleans_up = self.stopping and is_last_clean_up(enclosing_statements(stack_of(sys._getframe())))
         while cleans_up or not self.interrupted:
             yield max(0.0, min(end - time.monotonic(), POLL_SECONDS))
-            if time.monotonic() >= end and (cleans_up or not self.interrupted):
-                return
+            if time.monotonic() >= end:
+                yield from self._naps_until_confirmed(_CONFIRM_SECONDS)
+                if cleans_up or not (self.interrupted or (self.stopping and self.confirmation.is_overdue())):
+                    return
+                break
         if (call := _call.get(None)) is not None and call._state is self:
             call.note_woken()
         raise error
+
+    def _naps_until_confirmed(self, seconds: float) -> Iterator[float]:
+        """Holds the function after a stall in which the leader may have moved. Without an answer in time, it stops."""
+        end = time.monotonic() + seconds
+        while not self.stopping and self.confirmation.is_overdue():
+            if time.monotonic() < end:
+                yield POLL_SECONDS
+            else:
+                self.stopping = self.confirmation.given_up = True
 
 
 class LeadCall(Running):

@@ -12,17 +12,22 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
+from typing import Any, Literal
 
 from . import pod_lock
 from .cancellation import outlast_cancellation
+from .confirmation import Confirmation
 from .durations import to_seconds
 from .errors import CleanupCutShort, ConfigurationError, Forbidden, RingRiftError, Unauthorized
+from .failure_streak import FailureStreak
 from .lead_call import CallState, LeadCall
 from .lead_names import DefaultName, digest
 from .model import Leader, Seconds, read
 from .stop_rule import until
 from .transport import Transport
+from .worker.startup import is_importing_main
+
+type Failure = Literal["error", "killed"]
 
 log = logging.getLogger("ringrift")
 
@@ -38,9 +43,6 @@ _STALL = 0.5
 # An agent holds a question for half of this time, unless it has news.
 _RECHECK = 1.0
 _LONGEST_GRACE = 1e9
-_FIRST_PAUSE = 1.0
-_LONGEST_PAUSE = 30.0
-_STABLE_AFTER = 60.0
 _NAME = re.compile(r"[A-Za-z0-9._-]{1,64}")
 
 
@@ -54,6 +56,7 @@ class Tenure:
     :param grace: seconds that ending takes at most, the same for all who may lead
     :param fenced: the receivers of the function's writes check its epoch, so it need not wait for earlier functions
     :ivar superseded: the agent has led, and another one may have led since
+    :ivar last_unbroken: when the agent last confirmed the leadership before that
     """
 
     def __init__(self, grace: float, fenced: bool = False) -> None:
@@ -62,7 +65,7 @@ class Tenure:
         self._epoch: int | None = None
         self._start = 0.0
         self._fenced = fenced
-        self._last = self._last_unbroken = 0.0
+        self._last = self.last_unbroken = 0.0
         self._woke = self._recheck_until = -math.inf
 
     def heard(
@@ -83,7 +86,7 @@ class Tenure:
                 self._start = min(self._start, earliest)
             self._last = asked
             if not self.superseded:
-                self._last_unbroken = asked
+                self.last_unbroken = asked
         elif leader.epoch != self._epoch:
             self._epoch = None
         else:
@@ -103,7 +106,7 @@ class Tenure:
 
     def safe_overtime(self, grace_began: float) -> float:
         """For how long after its grace period a function may still run, because every successor waits or fences it."""
-        return math.inf if self._fenced else max(0.0, self._last_unbroken + LOST_AFTER - grace_began)
+        return math.inf if self._fenced else max(0.0, self.last_unbroken + LOST_AFTER - grace_began)
 
     def epoch(self, now: float) -> int | None:
         """Under which one may act now; None: one may not."""
@@ -132,11 +135,14 @@ class Watch:
         self._name = name or default_name
         self._needs_token = name is not None
         self.tenure = Tenure(grace, fenced)
+        self.confirmation = Confirmation()
+        self.streak = FailureStreak()
+        self._failure: Failure | None = None
+        self._noted_nobody = self._noted_leader = False
         self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
         self._answered = asyncio.Event()
         self._may_be_running = False
-        self._clock = asyncio.get_running_loop().time
-        self._looked = self._woke = self._clock()
+        self._looked = self._woke = time.monotonic()
 
     async def __aenter__(self) -> Watch:
         self._asking = asyncio.create_task(self._ask())
@@ -147,7 +153,10 @@ class Watch:
         try:
             if self._task is not None and not self._may_be_running:
                 with suppress(RingRiftError):  # The successor then waits its full time.
-                    await self._own.request("POST", f"{self._task}/release", key="", timeout=_ASK_EVERY * 2)
+                    headers = _reporting(self._failure)
+                    await self._own.request(
+                        "POST", f"{self._task}/release", key="", timeout=_ASK_EVERY * 2, headers=headers
+                    )
         finally:
             pod_lock.unlock(self)
             await self._own.close()
@@ -169,13 +178,13 @@ class Watch:
             on_rise(epoch)
         log.warning("Lost leadership (epoch %d).", epoch)
 
-    def ended(self) -> None:
+    def ended(self, failure: Failure | None = None) -> None:
         """Notes that the function has ended, so that the successor may start when this block is left."""
-        self._may_be_running = False
+        self._may_be_running, self._failure = False, failure
 
     def epoch(self) -> int | None:
         """The epoch under which the function may run now, if any."""
-        since, now = self._looked, self._clock()
+        since, now = self._looked, time.monotonic()
         self._looked = now
         if now - since > _STALL:
             self._woke = now
@@ -188,7 +197,7 @@ class Watch:
                     "or its container needs a higher CPU request or limit.",
                     now - since,
                 )
-        return None if self.tenure.superseded else self.tenure.epoch(now)
+        return None if self.tenure.superseded or self.confirmation.given_up else self.tenure.epoch(now)
 
     async def _next_epoch(self, epoch: int) -> int | None:
         await self._until(lambda: self.epoch() != epoch)
@@ -211,7 +220,7 @@ class Watch:
             if self._task is None and not self._try_pod_lock():
                 _note_sibling()
                 await until(self._try_pod_lock)
-            asked = self._clock()
+            asked = time.monotonic()
             try:
                 answer = await self._request()
             except RingRiftError as error:
@@ -232,12 +241,14 @@ class Watch:
             else:
                 # The agent made the answer no earlier than this.
                 made = asked + answer.get("held_ms", 0) / 1000
-                self.tenure.heard(
-                    read(Leader, answer), made, self._clock(), answer.get("may_start", False), answer.get("since_epoch")
-                )
+                leader, since_epoch = read(Leader, answer), answer.get("since_epoch")
+                self.tenure.heard(leader, made, time.monotonic(), answer.get("may_start", False), since_epoch)
+                self.confirmation.made = self.tenure.last_unbroken
                 self._answered.set()
+                if not (leader.is_self or since_epoch or self._may_be_running or self.tenure.superseded):
+                    self._note_wait(leader.leader)
                 # An agent names its first epoch only while it leads. One such answer may come from a lapse of its lease.
-                if answer.get("since_epoch") and not answer.get("is_self") and not self._may_be_running:
+                if since_epoch and not leader.is_self and not self._may_be_running:
                     refusals += 1
                     if refusals == 2:
                         _note_sibling()
@@ -246,17 +257,27 @@ class Watch:
                     continue
             await asyncio.sleep(_ASK_EVERY)
 
+    def _note_wait(self, leader: str | None) -> None:
+        """Logs once who leads, and once before that if nobody does."""
+        if not self._noted_leader and (leader is not None or not self._noted_nobody):
+            self._noted_nobody, self._noted_leader = True, leader is not None
+            log.info("Waiting for leadership: %s leads.", leader or "nobody")
+
     def _try_pod_lock(self) -> bool:
         return pod_lock.try_lock(digest(self._own.settings.urls, self._name), self)
 
     async def _request(self) -> Any:
+        headers = _reporting("error" if self.streak.is_lasting(time.monotonic()) else None)
         if self._task is None:
-            return await self._own.request("GET", "/leader", query={"lead": "true"}, timeout=_ASK_EVERY * 2)
+            query = {"lead": "true", "name": self._name}
+            return await self._own.request("GET", "/leader", query=query, timeout=_ASK_EVERY * 2, headers=headers)
         body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
         # A fence rejects a superseded function, so the next start need not wait for its name.
         if not (self._fenced and self.tenure.superseded):
             body["name"] = self._name
-        return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER)
+        return await self._own.request(
+            "POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER, headers=headers
+        )
 
 
 @dataclass
@@ -283,7 +304,9 @@ class Lead[C]:
                 raise TypeError(f"{function!r} is not a function: pass start and on_stop without calling them")
         self._grace = to_seconds("grace", self.grace)
         self._default_name = DefaultName(self.on_start)
-        self._stopped = self._cut_short = False
+        # The parent has made the same call, and a pool's process must not take the function from it.
+        self._stopped = is_importing_main()
+        self._cut_short = False
         self._task: asyncio.Task[None] | None = None
         self._call: LeadCall | None = None
 
@@ -309,15 +332,14 @@ class Lead[C]:
             )
 
     async def _lead(self, watch: Watch, epoch: int) -> None:
-        clock = asyncio.get_running_loop().time
+        clock = time.monotonic
         state = CallState(epoch)
         lost = asyncio.create_task(watch.lost(epoch, lambda higher: state.raise_epoch(higher)))
-        pause = _FIRST_PAUSE
         release = self.release_on_return
         try:
             # The watch is asked too, because `lost` may not have run since a pause of the process.
             while not lost.done() and (present := watch.epoch()) is not None and watch.tenure.is_confirmed(clock()):
-                began, state = clock(), CallState(present)
+                began, state = clock(), CallState(present, confirmation=watch.confirmation)
                 call = self._call = LeadCall(self.on_start, self.make_client(state), state)
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
@@ -332,14 +354,19 @@ class Lead[C]:
                         self._cut_short |= call.cut_short
                         release = release and not stop.cancelled() and stop.exception() is None and stop.result()
                 if not lost.done():
-                    pause = _FIRST_PAUSE if clock() - began > _STABLE_AFTER else pause
+                    pause = watch.streak.failed(began, clock())
                     log.warning("Restarting the leader function in %g s.", pause)
                     await asyncio.wait([lost], timeout=pause)
-                    pause = min(pause * 2, _LONGEST_PAUSE)
+                    watch.streak.restarted()
         finally:
             lost.cancel()
             if release:
                 watch.ended()
+
+
+def _reporting(failure: Failure | None) -> dict[str, str]:
+    """The headers that tell the agent of a failure, so that it can hand over to a pod where the code runs."""
+    return {"Ringrift-Failure": failure} if failure else {}
 
 
 def _note_sibling() -> None:

@@ -3,27 +3,21 @@
 from __future__ import annotations
 
 import http.client
-import os
 import socket
 import ssl
-import threading
 import time
-import weakref
 from contextlib import suppress
 from typing import Any
 from urllib.parse import urlsplit
 
 from .errors import RingRiftError
+from .own_sockets import open_own
 from .transport import Transport, _unreachable, with_token
 from .values import encode
 
-_sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
-# A fork waits for this, so that its child knows every socket that it has inherited.
-_opening = threading.Lock()
-
 
 class PeerConnection(http.client.HTTPConnection):
-    """Not one of aiohttp's, which need an event loop, are shared between requests, and cannot be closed after a fork."""
+    """Not one of aiohttp's, which need an event loop, and are shared between requests."""
 
     def __init__(self, transport: Transport) -> None:
         self._transport = transport
@@ -74,14 +68,14 @@ class PeerConnection(http.client.HTTPConnection):
                 return self._connect(family, address)
         return self._connect(last[0], last[-1])
 
+    def _new_socket(self, family: int) -> socket.socket:
+        if self._tls is None:
+            return socket.socket(family)
+        name = self._transport.settings.trust.server_name or self.host
+        return self._tls.wrap_socket(socket.socket(family), server_hostname=name)
+
     def _connect(self, family: int, address: Any) -> None:
-        with _opening:
-            opened = socket.socket(family)
-            if self._tls is not None:
-                name = self._transport.settings.trust.server_name or self.host
-                opened = self._tls.wrap_socket(opened, server_hostname=name)
-            _sockets.add(opened)
-        self.sock = opened
+        self.sock = opened = open_own(lambda: self._new_socket(family))
         try:
             opened.settimeout(self.timeout)
             opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -91,15 +85,3 @@ class PeerConnection(http.client.HTTPConnection):
         except OSError:
             opened.close()
             raise
-
-
-def _close_inherited() -> None:
-    """A child's copy of a socket would hide the end of its parent from the agent."""
-    _opening.release()
-    for inherited in list(_sockets):
-        if (descriptor := inherited.detach()) >= 0:
-            os.close(descriptor)
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(before=_opening.acquire, after_in_parent=_opening.release, after_in_child=_close_inherited)

@@ -40,6 +40,7 @@ from .errors import (
     UpgradePending,
     VersionConflict,
 )
+from .own_sockets import open_own
 from .resolver import Resolver
 from .settings import Settings
 from .suspension import tell_worker
@@ -79,6 +80,10 @@ async def _close_with_loop(session: aiohttp.ClientSession, resolver: Resolver) -
             yield
     finally:
         await resolver.close()
+
+
+def _new_socket(address: aiohttp.AddrInfoType) -> socket.socket:
+    return open_own(lambda: socket.socket(*address[:3]))
 
 
 @functools.cache
@@ -304,7 +309,7 @@ class Transport:
             tls = self.tls or self.settings.trust.context()
             resolver = Resolver()
             connector = aiohttp.TCPConnector(
-                limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True, resolver=resolver
+                limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True, resolver=resolver, socket_factory=_new_socket
             )
             session = aiohttp.ClientSession(
                 connector=connector,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import signal
+import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from typing import Any
@@ -12,7 +13,7 @@ from typing import Any
 from ..aio import AsyncClient
 from ..errors import LockLost
 from ..lead_names import name_of_command
-from ..leadership import Watch, warn_of_several_agents
+from ..leadership import Failure, Watch, warn_of_several_agents
 from ..process.tree import ProcessTree
 from ..signals import on_signals
 
@@ -89,12 +90,13 @@ async def _guard(
     losing = asyncio.ensure_future(lost())
     with on_signals(forward):
         await asyncio.wait([tree.exited, losing], return_when=asyncio.FIRST_COMPLETED)
+        own_status = tree.exited.result() if tree.exited.done() else 0
         if signals and not losing.done():
             # A wrapper script ends at once, while the program below it may still be cleaning up.
             tree.terminate()
             await asyncio.wait([tree.gone, losing], return_when=asyncio.FIRST_COMPLETED)
         stopped = not losing.cancel() and not tree.gone.done()
-        left = grace - (watch.tenure.borrowed(loop.time()) if watch else 0)
+        left = grace - (watch.tenure.borrowed(time.monotonic()) if watch else 0)
         if killed := stopped and not await tree.stop(left):
             log.error("The command did not stop in time (--grace=%g), and was killed.", grace)
         if watch is not None:
@@ -105,7 +107,7 @@ async def _guard(
                     "To keep a program running, start it in the foreground."
                 )
                 await tree.stop(left)
-            watch.ended()
+            watch.ended(None if signals else _failure(own_status))
         tree.detach()
         await tree.gone
     if stopped and not signals:
@@ -114,3 +116,9 @@ async def _guard(
     if status == -signal.SIGINT and signal.SIGINT in signals:
         raise EndedByCtrlC
     return status if status >= 0 else 128 - status
+
+
+def _failure(status: int) -> Failure | None:
+    if status == 0:
+        return None
+    return "error" if status > 0 else "killed"

@@ -201,7 +201,7 @@ def find(module: object, qualified_name: str) -> Any:
 
 
 def _import_main(preparation: dict[str, Any]) -> None:
-    """Imports the worker's main file as `spawn` does, but up to `client.run()` only, if that is not guarded."""
+    """Imports the worker's main file as `spawn` does, but up to `run` or `lead` only, if that is not guarded."""
     process: Any = multiprocessing.current_process()
     process._inheriting = True
     try:

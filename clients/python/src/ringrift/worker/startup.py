@@ -1,4 +1,4 @@
-"""What a process needs around its worker: a check that it is meant to be one, a log, and a sure exit."""
+"""What a process needs around its worker or leader: a check that it is meant to be one, a log, and a sure exit."""
 
 from __future__ import annotations
 
@@ -22,16 +22,26 @@ _marked_jobs = 0
 
 
 class StartedByImport(RuntimeError):
-    """A child process that imports the main file has reached `run`."""
+    """A child process that imports the main file has reached `run` or `lead`."""
+
+
+def is_importing_main() -> bool:
+    """Whether this is a child or fork server of `multiprocessing` that still repeats its parent's imports."""
+    return getattr(multiprocessing.current_process(), "_inheriting", False)
+
+
+def refuse_in_import(method: str, role: str) -> None:
+    """A call that blocks there would never let the child begin its own work."""
+    if is_importing_main():
+        raise StartedByImport(
+            f"A child process reached client.{method}() while it imported the main file, and must not become a {role}. "
+            f'Put client.{method}() under `if __name__ == "__main__":`.'
+        )
 
 
 def refuse_in_child() -> None:
     """Keeps a process that was started for a work item from claiming work itself."""
-    if getattr(multiprocessing.current_process(), "_inheriting", False):
-        raise StartedByImport(
-            "A child process reached client.run() while it imported the main file, and must not become a worker. "
-            'Put client.run() under `if __name__ == "__main__":`.'
-        )
+    refuse_in_import("run", "worker")
     for name in (WORK_ID_VARIABLE, _WORKER_VARIABLE):
         if (value := os.environ.get(name)) and (name, value) != (_WORKER_VARIABLE, str(os.getpid())):
             raise RuntimeError(
