@@ -22,7 +22,7 @@ async function post(path, body) {
   try {
     const token = TOKEN_FILE ? readFileSync(TOKEN_FILE, "utf8").trim() : process.env.RINGRIFT_CLUSTER_AUTH_TOKEN;
     const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
-    if (performance.now() >= failingFrom) Object.assign(headers, { "Ringrift-Failure": "error" });
+    if (performance.now() >= failingFrom) Object.assign(headers, { "Lead-Failure": "error" });
     const request = { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(2000) };
     const response = await fetch(AGENT + path, request);
     if (!response.ok) throw new Error(await response.text());

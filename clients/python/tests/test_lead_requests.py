@@ -30,7 +30,7 @@ class MockAgent(ThreadingHTTPServer):
         self.connections: set[object] = set()
 
     def failures(self, part: str) -> list[str | None]:
-        """The header `Ringrift-Failure` of the requests with this in their target."""
+        """The header `Lead-Failure` of the requests with this in their target."""
         return [failure for target, failure in self.requests if part in target]
 
     def await_requests(self, count: int) -> None:
@@ -50,7 +50,7 @@ class Answering(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        self.server.requests.append((self.path, self.headers["Ringrift-Failure"]))
+        self.server.requests.append((self.path, self.headers["Lead-Failure"]))
         time.sleep(self.server.delay)
         refuses = self.command == "POST" and "Authorization" not in self.headers
         body = json.dumps({"code": "UNAUTHORIZED", "error": "No token."} if refuses else self.server.answer).encode()
@@ -167,7 +167,8 @@ WITH_A_POOL = """
 from concurrent.futures import ProcessPoolExecutor
 def start(c):
     with ProcessPoolExecutor(1, multiprocessing.get_context(os.environ["METHOD"])) as pool:
-        mark(pool.submit(abs, -7).result())
+        result = pool.submit(abs, -7).result()
+    mark(result)
 """
 
 

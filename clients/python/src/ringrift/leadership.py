@@ -139,7 +139,8 @@ class Watch:
         self.streak = FailureStreak()
         self._failure: Failure | None = None
         self._noted_nobody = self._noted_leader = False
-        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
+        self._id = f"{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
+        self._task: str | None = f"/leader/tasks/{self._id}"
         self._answered = asyncio.Event()
         self._may_be_running = False
         self._looked = self._woke = time.monotonic()
@@ -269,7 +270,7 @@ class Watch:
     async def _request(self) -> Any:
         headers = _reporting("error" if self.streak.is_lasting(time.monotonic()) else None)
         if self._task is None:
-            query = {"lead": "true", "name": self._name}
+            query = {"lead": "true", "name": self._name, "task": self._id}
             return await self._own.request("GET", "/leader", query=query, timeout=_ASK_EVERY * 2, headers=headers)
         body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
         # A fence rejects a superseded function, so the next start need not wait for its name.
@@ -366,7 +367,7 @@ class Lead[C]:
 
 def _reporting(failure: Failure | None) -> dict[str, str]:
     """The headers that tell the agent of a failure, so that it can hand over to a pod where the code runs."""
-    return {"Ringrift-Failure": failure} if failure else {}
+    return {"Lead-Failure": failure} if failure else {}
 
 
 def _note_sibling() -> None:

@@ -34,6 +34,7 @@ final class LeaderWatch {
     private final boolean needsToken;
     private final Tenure tenure;
     private final FailureStreak streak = new FailureStreak();
+    private final String id;
     private final String task;
     private final Thread asking = Threads.daemon("ringrift-lead-watch", this::ask);
     private volatile boolean registers = true;
@@ -54,7 +55,8 @@ final class LeaderWatch {
         this.fenced = fenced;
         this.name = name.orElse(defaultName);
         this.needsToken = name.isPresent();
-        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID();
+        this.id = (fenced ? "fenced-" : "") + UUID.randomUUID();
+        this.task = "/leader/tasks/" + id;
         this.tenure = new Tenure(grace, fenced);
     }
 
@@ -248,9 +250,9 @@ final class LeaderWatch {
 
     /** Returns nothing once, when the agent has refused to register the task. */
     private Optional<JsonNode> request() {
-        Api reporting = streak.isLasting(System.nanoTime()) ? agent.withHeader("Ringrift-Failure", "error") : agent;
+        Api reporting = streak.isLasting(System.nanoTime()) ? agent.withHeader("Lead-Failure", "error") : agent;
         if (!registers) {
-            return Optional.of(reporting.get("/leader?lead=true&name=" + Api.segment(name)));
+            return Optional.of(reporting.get("/leader?lead=true&name=" + Api.segment(name) + "&task=" + id));
         }
         Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
         if (needsName()) {

@@ -63,7 +63,8 @@ class LeadershipTest {
                         asked -> asked.method().equals("GET") ? held(FOLLOWS) : Answer.refused(401, "UNAUTHORIZED"));
                 Leadership _ = options(agent.url()).start()) {
             answered.acquire();
-            assertThat(agent.asked().getLast().target()).matches("/leader\\?lead=true&name=[\\w.-]{1,64}");
+            assertThat(agent.asked().getLast().target())
+                    .matches("/leader\\?lead=true&name=[\\w.-]{1,64}&task=[\\w-]{1,64}");
         }
     }
 
