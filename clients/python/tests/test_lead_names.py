@@ -72,6 +72,14 @@ def test_different_functions_have_different_names_which_do_not_depend_on_the_obj
     assert names == [name_of(function) for function in functions()]
 
 
+def for_tenant(tenant: OnlyForTypeCheckers):  # noqa: F821
+    return lambda cluster: start(cluster, tenant)
+
+
+def test_an_annotation_that_cannot_be_resolved_does_not_matter():
+    assert name_of(for_tenant("a")) != name_of(for_tenant("b"))
+
+
 def test_functions_that_look_the_same_are_numbered_while_they_run():
     with closing(DefaultName(Poller().run)) as first, closing(DefaultName(Poller().run)) as second:
         assert first.text != second.text

@@ -6,6 +6,7 @@ import hashlib
 import inspect
 import os
 import sys
+from annotationlib import Format
 from collections.abc import Callable, Container, Sequence
 from contextlib import suppress
 from enum import Enum
@@ -92,7 +93,9 @@ def _captured(function: FunctionType) -> list[object]:
 def _enclosing_parameters(function: FunctionType) -> Container[str]:
     find = attrgetter(function.__qualname__.rpartition(".<locals>.")[0])
     try:
-        return inspect.signature(find(SimpleNamespace(**function.__globals__))).parameters
+        return inspect.signature(
+            find(SimpleNamespace(**function.__globals__)), annotation_format=Format.STRING
+        ).parameters
     except AttributeError, TypeError, ValueError:  # There is no such function, or it is nested too.
         return ()
 
