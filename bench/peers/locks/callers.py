@@ -1,7 +1,5 @@
 """Reads rows from compare.py, and answers each with its grants: the begin and end in milliseconds, and the caller."""
 
-from __future__ import annotations
-
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor

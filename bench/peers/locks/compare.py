@@ -1,7 +1,5 @@
 """Prints the table of bench/locks. The client runs in a process of its own, which is told one row after the other."""
 
-from __future__ import annotations
-
 import http.client
 import itertools
 import os

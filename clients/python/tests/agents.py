@@ -1,7 +1,5 @@
 """Agents as their users run them: the packaged jar, environment variables, real sockets and disks on loopback."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

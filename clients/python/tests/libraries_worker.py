@@ -1,7 +1,5 @@
 """A worker whose jobs use the usual libraries for child processes and for results."""
 
-from __future__ import annotations
-
 import concurrent.futures
 import multiprocessing
 import sys

@@ -1,7 +1,5 @@
 """Gives agents limited tokens in the way that the operator does, and sends requests as they are."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

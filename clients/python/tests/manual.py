@@ -1,7 +1,5 @@
 """The code in the manual, so that tests run what people copy."""
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

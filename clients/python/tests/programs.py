@@ -1,7 +1,5 @@
 """Workers and commands as users start them, and workers inside the test's own process."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,10 +1,9 @@
 """Generates docs/reference/python.md from signatures and docstrings. As a script, it writes the page."""
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 import re
+from annotationlib import Format, get_annotations
 from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
@@ -68,7 +67,10 @@ def _section(name: str, value: Any) -> Iterator[str]:
         return
     yield from _text(value)
     if dataclasses.is_dataclass(value):
-        yield "Fields: " + ", ".join(f"`{field.name}: {field.type}`" for field in dataclasses.fields(value)) + "."
+        types = get_annotations(value, format=Format.STRING)
+        yield (
+            "Fields: " + ", ".join(f"`{field.name}: {types[field.name]}`" for field in dataclasses.fields(value)) + "."
+        )
     elif value.__init__.__doc__ and inspect.isfunction(value.__init__):
         yield from (_signature(name, value.__init__), *_text(value.__init__))
     for attribute, member in members(value).items():
@@ -80,7 +82,7 @@ def _section(name: str, value: Any) -> Iterator[str]:
 
 def _signature(name: str, function: Any) -> str:
     """Annotations are shown as they are written, so the page is the same with every version of Python."""
-    signature = inspect.signature(function)
+    signature = inspect.signature(function, annotation_format=Format.STRING)
     parameters: list[str] = []
     for one in signature.parameters.values():
         stars = {one.VAR_POSITIONAL: "*", one.VAR_KEYWORD: "**"}.get(one.kind, "")
@@ -91,7 +93,9 @@ def _signature(name: str, function: Any) -> str:
             parameters.append(
                 stars + one.name + annotation + ("" if one.default is one.empty else f" = {one.default!r}")
             )
-    returned = str(signature.return_annotation).replace(", None, None]", "]").replace(", None]", "]")
+    returned = (
+        str(signature.return_annotation).replace(", None, None]", "]").replace(", None]", "]").removeprefix("builtins.")
+    )
     start = ("async " if inspect.iscoroutinefunction(function) else "") + name
     end = "" if returned == "None" else f" -> {returned}"
     line = f"{start}({', '.join(parameters)}){end}"

@@ -1,7 +1,5 @@
 """The processes that a job starts behave as they do outside a worker."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

@@ -1,7 +1,5 @@
 """The deadlines of leases, locks and claims, on a clock that moves only while everything sleeps."""
 
-from __future__ import annotations
-
 import asyncio
 import selectors
 from collections.abc import Coroutine

@@ -1,7 +1,5 @@
 """The manual's fencing example, against PostgreSQL."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

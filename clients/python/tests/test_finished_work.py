@@ -1,7 +1,5 @@
 """One rule for finished work serves everybody who submits it, with default options and the default memory."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import urllib.request

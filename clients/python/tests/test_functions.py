@@ -1,7 +1,5 @@
 """Functions as people write them, in the worker's own process."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import gc

@@ -1,7 +1,5 @@
 """Commands under `ringrift lock` and `ringrift lead` behave as they do alone, and do not outlive their guard."""
 
-from __future__ import annotations
-
 import os
 import pty
 import select

@@ -1,7 +1,5 @@
 """Functions with `isolate=True`."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

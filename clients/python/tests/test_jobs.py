@@ -1,7 +1,5 @@
 """What jobs can ask for, and what a worker does around them."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

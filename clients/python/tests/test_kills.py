@@ -1,7 +1,5 @@
 """Workers, agents and leaders are killed while work is done, a lock fought for, and a command run on the leader."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

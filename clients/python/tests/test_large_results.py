@@ -1,7 +1,5 @@
 """Many large results and answers at once end no agent."""
 
-from __future__ import annotations
-
 import http.client
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Which functions share a default name, so that only one of them runs in a pod."""
 
-from __future__ import annotations
-
 import functools
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Leader functions as people write them: with threads, tasks, child processes, exceptions and long sleeps."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import os

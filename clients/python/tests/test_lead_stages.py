@@ -1,7 +1,5 @@
 """Leader functions and commands while the stage changes."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Jobs with the real joblib, DataLoader, NumPy and pandas. `hack/python --long` installs them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

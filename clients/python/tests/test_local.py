@@ -1,7 +1,5 @@
 """The local mode, from the wheel that a release has."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The local mode when its first roll-out is rolled back."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 from collections.abc import Iterator

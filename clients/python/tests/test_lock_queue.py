@@ -1,7 +1,5 @@
 """A wait of any length has a place in a lock's queue, until its caller leaves."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

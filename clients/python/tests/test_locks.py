@@ -1,7 +1,5 @@
 """Locks in programs with threads, tasks, child processes and signals."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import ctypes

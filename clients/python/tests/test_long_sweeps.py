@@ -1,7 +1,5 @@
 """Sweeps that outgrow the default memory many times over, while the leader is killed."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

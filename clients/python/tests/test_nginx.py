@@ -1,7 +1,5 @@
 """A worker that reaches the outside port through a real nginx."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """An outcome is true, or it is an error."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import inspect

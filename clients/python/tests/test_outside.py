@@ -1,7 +1,5 @@
 """The outside port, and a worker behind NAT that nothing can call."""
 
-from __future__ import annotations
-
 import base64
 import http.client
 import json

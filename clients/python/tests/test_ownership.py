@@ -1,7 +1,5 @@
 """Which processes end with the code that started them. These tests need no agent."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import logging

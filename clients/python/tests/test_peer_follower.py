@@ -1,7 +1,5 @@
 """What `peers()` makes of answers that no real agent gives on demand."""
 
-from __future__ import annotations
-
 import json
 import queue
 import threading

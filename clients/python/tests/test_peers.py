@@ -1,7 +1,5 @@
 """Programs that follow `peers()` at real agents."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """A worker behind a proxy that reports an outage in its own way."""
 
-from __future__ import annotations
-
 import http.client
 import threading
 from collections.abc import Iterator

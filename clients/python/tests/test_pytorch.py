@@ -1,7 +1,5 @@
 """Real PyTorch on the CPU. `hack/python --long` installs it, and names its Python."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The client at agents of the last release, and that release's clients at this agent, as during an upgrade."""
 
-from __future__ import annotations
-
 import shutil
 import threading
 from pathlib import Path

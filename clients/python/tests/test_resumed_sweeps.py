@@ -1,7 +1,5 @@
 """A sweep that is submitted or collected again loses nothing and repeats nothing."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from contextlib import redirect_stdout

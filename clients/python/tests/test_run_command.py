@@ -1,7 +1,5 @@
 """`ringrift run`."""
 
-from __future__ import annotations
-
 import pytest
 
 import ringrift

@@ -1,7 +1,5 @@
 """The examples of servers.md, as printed, in real servers beside two agents."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The manual's programs that hold a lock for each of their shards."""
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

@@ -1,7 +1,5 @@
 """An orderly stop costs no attempt."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import signal

@@ -1,7 +1,5 @@
 """A job that handles SIGTERM itself completes its item only if it says that it has finished."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """The threads in which a worker runs its jobs."""
 
-from __future__ import annotations
-
 import contextvars
 import subprocess
 import threading

@@ -1,7 +1,5 @@
 """A job that ends its worker does not fail the jobs beside it."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Callable

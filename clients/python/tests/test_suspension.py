@@ -1,7 +1,5 @@
 """Workers and submitters while the queue is switched off and on again, at three real agents."""
 
-from __future__ import annotations
-
 import time
 from concurrent import futures
 

@@ -1,7 +1,5 @@
 """The cluster knows a sweep: its name, its size, what is missing, and why nothing arrives."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`ringrift.testing`, and the recipes that need no training library."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What each role can do, against a real agent."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from concurrent import futures

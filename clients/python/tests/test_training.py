@@ -1,7 +1,5 @@
 """The manual's recipes with the real Trainer, Lightning and torchrun, on the CPU. `hack/python --long` installs them."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """What a client makes of answers that no real agent gives on demand."""
 
-from __future__ import annotations
-
 import json
 import ssl
 import threading

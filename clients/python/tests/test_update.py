@@ -1,7 +1,5 @@
 """`kv.update` beside other writers, and when answers are lost."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 

@@ -1,7 +1,5 @@
 """A worker that trains with PyTorch in the usual ways. Under torchrun, this file is the training script."""
 
-from __future__ import annotations
-
 import itertools
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tells the agent that the answer to a claim was not used, so that it takes the work back at no cost."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import struct

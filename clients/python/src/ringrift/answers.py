@@ -1,7 +1,5 @@
 """Tells an agent's answer from a proxy's, which may be JSON with status 200 too."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Lets a stop finish although the task that waits for it is cancelled."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 

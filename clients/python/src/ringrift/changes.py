@@ -1,7 +1,5 @@
 """What changes in a cluster, as it happens: leader and members."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

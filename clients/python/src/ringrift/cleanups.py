@@ -1,7 +1,5 @@
 """Tells from a stack whether code is cleaning up. Python marks no running `finally`, so this reads the source."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import sys

@@ -1,7 +1,5 @@
 """The client for code without an event loop: AsyncClient, whose coroutines it waits for."""
 
-from __future__ import annotations
-
 import inspect
 import ssl
 import time

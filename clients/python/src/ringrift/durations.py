@@ -1,7 +1,5 @@
 """Durations as users give them."""
 
-from __future__ import annotations
-
 import numbers
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Chooses the agent to ask and the token to send: from a list of addresses, or through Kubernetes."""
 
-from __future__ import annotations
-
 import copy
 from urllib.parse import urlsplit
 

@@ -1,13 +1,10 @@
 """What this package raises. Refusals by an agent are named like the codes of its API."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
-if TYPE_CHECKING:
-    from .model import WorkItem
+lazy from .model import WorkItem
 
 
 class RingRiftError(Exception):

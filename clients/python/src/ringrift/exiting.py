@@ -1,7 +1,5 @@
 """What has to happen when the process exits."""
 
-from __future__ import annotations
-
 import atexit
 
 # Exit hooks run in reverse order, so the executors must register theirs first.

@@ -1,7 +1,5 @@
 """Leaders and workers that run beside their host's own code."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math

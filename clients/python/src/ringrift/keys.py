@@ -1,7 +1,5 @@
 """Replicated keys, for both clients."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import inspect

@@ -1,7 +1,5 @@
 """One call of a leader function, and the steps that stop it."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import sys

@@ -1,7 +1,5 @@
 """The default names of leaders. All processes of one program derive the same ones, so only one of them leads."""
 
-from __future__ import annotations
-
 import hashlib
 import inspect
 import os

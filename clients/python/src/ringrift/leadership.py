@@ -1,7 +1,5 @@
 """Runs a function only on the leader. docs/internals/succession.md has the safety argument."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math

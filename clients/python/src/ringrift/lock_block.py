@@ -1,7 +1,5 @@
 """The code inside a lock's `with`, and how it is stopped if the lock is lost."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging

@@ -1,7 +1,5 @@
 """What agents say of their cluster, as values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta

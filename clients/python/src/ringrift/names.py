@@ -1,7 +1,5 @@
 """Warns of names that the cluster does not know, because a typo in them would otherwise do nothing in silence."""
 
-from __future__ import annotations
-
 import difflib
 import logging
 from collections.abc import Collection

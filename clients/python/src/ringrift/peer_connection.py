@@ -1,7 +1,5 @@
 """The connection by which an agent knows that this process runs."""
 
-from __future__ import annotations
-
 import http.client
 import socket
 import ssl

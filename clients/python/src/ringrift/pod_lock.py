@@ -1,7 +1,5 @@
 """Lets one of a pod's processes lead while the agent cannot choose one, because it refuses their token."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

@@ -1,7 +1,5 @@
 """An event loop in a thread of its own, for code that has none."""
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import concurrent.futures

@@ -1,7 +1,5 @@
 """Looks up the agents' names."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from concurrent.futures import ThreadPoolExecutor

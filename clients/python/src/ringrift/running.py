@@ -1,7 +1,5 @@
 """Code of users under way, which others may have to end: in a thread, or as a coroutine."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import inspect

@@ -1,7 +1,5 @@
 """Where the agent is, who asks, and by which right: from arguments, else from the environment."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

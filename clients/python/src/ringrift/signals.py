@@ -1,7 +1,5 @@
 """SIGTERM and SIGINT, for code that has to stop in good order."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """Records who has seen a request to stop. Such code is ending by itself, and must not be interrupted early."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import threading

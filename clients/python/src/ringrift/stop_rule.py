@@ -1,7 +1,5 @@
 """How leader functions, jobs and the blocks of locks are stopped: ask, interrupt, and then kill."""
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import logging

@@ -1,7 +1,5 @@
 """Recognizes a job that failed only because the cluster could not serve keys, work and locks."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

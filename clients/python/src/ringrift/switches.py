@@ -1,7 +1,5 @@
 """Environment variables that turn a part of the client off."""
 
-from __future__ import annotations
-
 import os
 
 from .errors import ConfigurationError

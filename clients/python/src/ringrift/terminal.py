@@ -1,7 +1,5 @@
 """Text for terminals: its width in columns, and users' text without the characters that a terminal would obey."""
 
-from __future__ import annotations
-
 import os
 import re
 import unicodedata

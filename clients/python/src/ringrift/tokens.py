@@ -1,7 +1,5 @@
 """What the client has to know of tokens with limited rights."""
 
-from __future__ import annotations
-
 import re
 
 from .errors import Unauthorized

@@ -1,7 +1,5 @@
 """Requests to agents: kept connections, and the same request again until there is an answer."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import http.client

@@ -1,7 +1,5 @@
 """Which certificates are trusted for an https address."""
 
-from __future__ import annotations
-
 import base64
 import ssl
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 Such a function cannot be refused in advance: it may return a coroutine, or pass its calls to the event loop.
 """
 
-from __future__ import annotations
-
 import inspect
 import weakref
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Turns users' values into JSON: results, configs, keys and progress."""
 
-from __future__ import annotations
-
 import argparse
 import base64
 import dataclasses

@@ -1,8 +1,7 @@
 """The work queue for code without an event loop."""
 
-from __future__ import annotations
-
 import atexit
+import builtins
 import os
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
@@ -32,7 +31,7 @@ class WorkQueue:
         """
         return self._work.call(lambda it: it.submit(work_type, config, **options))
 
-    def submit_many(self, items: Iterable[dict[str, Any]]) -> list[WorkItem]:
+    def submit_many(self, items: Iterable[dict[str, Any]]) -> builtins.list[WorkItem]:
         """Submits any number of items that `new_work` has made.
 
         Up to 1,000 items of 1 MiB together are added all or none. More are added in order, and wait for room if the

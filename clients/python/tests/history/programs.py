@@ -1,7 +1,5 @@
 """Programs as users write them, for the agent's ProgramHistory. $SHAPE names the function that runs."""
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import logging

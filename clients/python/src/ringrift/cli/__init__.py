@@ -1,7 +1,5 @@
 """The command `ringrift`. It parses the command line, runs a subcommand, and turns errors into exit statuses."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import errno

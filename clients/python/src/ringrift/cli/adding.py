@@ -1,7 +1,5 @@
 """`ringrift work add`."""
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import logging
@@ -115,7 +113,7 @@ def _moment(text: str) -> datetime | timedelta:
     with suppress(ValueError, OverflowError):
         if ":" not in text:
             return timedelta(seconds=float(text))
-        if (moment := datetime.fromisoformat(text.replace("Z", "+00:00"))).tzinfo is not None:
+        if (moment := datetime.fromisoformat(text)).tzinfo is not None:
             return moment
     raise argparse.ArgumentTypeError(
         f"{text}: expected seconds, or a time with a time zone such as 2030-01-02T03:04:05Z"

@@ -1,7 +1,5 @@
 """Gives the cells of a spreadsheet their types. A whole column is numbers, truth values or text."""
 
-from __future__ import annotations
-
 import logging
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The commands about the cluster and its members."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ..aio import AsyncClient

@@ -1,7 +1,5 @@
 """What the subcommands share: their options, and how they print an answer."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Commands that run only while a lock is held, or while this node leads."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import signal

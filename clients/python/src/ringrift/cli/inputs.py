@@ -1,7 +1,5 @@
 """Reads documents from an argument, from `@FILE`, or from standard input (`-`)."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """Work items for people's eyes."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The commands that run another program: `run`, `lock` and `lead`."""
 
-from __future__ import annotations
-
 import logging
 import shutil
 import sys

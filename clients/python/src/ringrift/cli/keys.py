@@ -1,7 +1,5 @@
 """`ringrift kv`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ..aio import AsyncClient

@@ -1,7 +1,5 @@
 """`ringrift local`, which becomes the Java program of the wheel `ringrift-local`."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import re

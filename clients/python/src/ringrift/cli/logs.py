@@ -1,7 +1,5 @@
 """`ringrift work logs`."""
 
-from __future__ import annotations
-
 import re
 import sys
 from typing import Any

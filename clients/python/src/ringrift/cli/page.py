@@ -1,7 +1,5 @@
 """`ringrift ui`."""
 
-from __future__ import annotations
-
 import asyncio
 import webbrowser
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """`ringrift work`."""
 
-from __future__ import annotations
-
 import argparse
 import logging
 from collections.abc import Sequence

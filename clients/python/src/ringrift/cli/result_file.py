@@ -1,7 +1,5 @@
 """Reads the file that standard output appends to, so that a repeated `--collect` writes no result twice."""
 
-from __future__ import annotations
-
 import json
 import logging
 import os

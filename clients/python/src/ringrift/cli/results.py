@@ -1,7 +1,5 @@
 """`ringrift work results`."""
 
-from __future__ import annotations
-
 import argparse
 import logging
 import os

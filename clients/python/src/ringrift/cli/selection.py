@@ -1,7 +1,5 @@
 """The work items that a command is about: ids, or a sweep or prefix and a type."""
 
-from __future__ import annotations
-
 import argparse
 from dataclasses import dataclass
 

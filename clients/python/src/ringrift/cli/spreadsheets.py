@@ -1,7 +1,5 @@
 """Reads CSV as spreadsheets save it. What could be read in two ways is refused, with the option that decides it."""
 
-from __future__ import annotations
-
 import csv
 import io
 import itertools

@@ -1,7 +1,5 @@
 """`ringrift work sweeps`, `stats` and `release`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Answers for people's eyes."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import re

@@ -1,7 +1,5 @@
 """`ringrift work wait`."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import time

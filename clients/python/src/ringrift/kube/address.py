@@ -1,7 +1,5 @@
 """The address `kube://NAMESPACE/NAME?context=CONTEXT`."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from urllib.parse import unquote

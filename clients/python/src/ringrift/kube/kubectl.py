@@ -1,7 +1,5 @@
 """Runs kubectl, and turns its complaints into errors. Everything here blocks."""
 
-from __future__ import annotations
-
 import json
 import logging
 import os

@@ -1,7 +1,5 @@
 """Keeps a port-forward to some ready member of a cluster, and the cluster's token."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import logging

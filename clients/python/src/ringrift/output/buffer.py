@@ -1,7 +1,5 @@
 """The part of an attempt's output that is worth keeping. This module does no I/O."""
 
-from __future__ import annotations
-
 import codecs
 import re
 

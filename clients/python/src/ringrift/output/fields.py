@@ -1,20 +1,14 @@
 """Gives the worker's log lines the id, type and attempt of their work item, so that a log store can find a job."""
 
-from __future__ import annotations
-
 import json
 import logging
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    WorkLog = logging.LoggerAdapter[logging.Logger]
 
 _FIELDS = ("work_id", "work_type", "attempt")
 _PLAIN = re.compile(r"[\w./:@+-]+")
 
 
-def work_log(work_id: str, work_type: str, attempt: int) -> WorkLog:
+def work_log(work_id: str, work_type: str, attempt: int) -> logging.LoggerAdapter[logging.Logger]:
     """Its records have the fields as attributes, which JSON formatters include."""
     fields = dict(zip(_FIELDS, (work_id, work_type, attempt), strict=True))
     return logging.LoggerAdapter(logging.getLogger("ringrift"), fields)

@@ -1,7 +1,5 @@
 """Pipes for the stdout and stderr of a job's processes. All that passes is copied to the worker's own streams."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import select

@@ -1,7 +1,5 @@
 """Drops the text that a terminal would overwrite, such as the earlier states of progress bars. It does no I/O."""
 
-from __future__ import annotations
-
 import re
 
 # tqdm draws an inner or concurrent bar in a lower line, and then moves the cursor up again.

@@ -1,7 +1,5 @@
 """Sends the output of a worker's jobs to its agent, from a thread that runs no code of the user's."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import logging
@@ -115,7 +113,7 @@ class AttemptOutput:
             self._sender.begin(self)
 
     async def _has_ended(self) -> bool:
-        with suppress(asyncio.TimeoutError):
+        with suppress(TimeoutError):
             await asyncio.wait_for(self._ending.wait(), _INTERVAL_SECONDS)
         return self._ending.is_set()
 

@@ -1,7 +1,5 @@
 """Attributes what Python code writes to `sys.stdout` and `sys.stderr` to the job in whose context it runs."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Decides which of an attempt's output is sent next. This module does no I/O."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from .buffer import HEAD_BYTES, TAIL_BYTES, OutputBuffer

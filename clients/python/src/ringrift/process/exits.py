@@ -1,7 +1,5 @@
 """Says in words how a process ended."""
 
-from __future__ import annotations
-
 import signal
 from contextlib import suppress
 from pathlib import Path

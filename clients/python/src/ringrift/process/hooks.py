@@ -6,8 +6,6 @@ this wraps the public functions that start threads and processes. Calls outside 
 The list of wrappers is closed, because each can break a program. Other programs need `isolate=True` or the command.
 """
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import inspect

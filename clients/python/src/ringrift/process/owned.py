@@ -1,7 +1,5 @@
 """The processes of one job, leader function or lock's block, in a process that it shares with others."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import logging

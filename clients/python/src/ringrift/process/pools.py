@@ -1,7 +1,5 @@
 """Ends a `multiprocessing.Pool`. Signals cannot, because it replaces its workers and waits for their lost results."""
 
-from __future__ import annotations
-
 import contextvars
 import math
 import multiprocessing.pool

@@ -1,7 +1,5 @@
 """Decides what a program shares: whatever a global variable leads to."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import sys

@@ -1,7 +1,5 @@
 """A command with all the processes that it starts. This is the parent's side of `supervisor`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

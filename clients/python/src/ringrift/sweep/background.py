@@ -1,7 +1,5 @@
 """What goes on while the user's code runs."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection

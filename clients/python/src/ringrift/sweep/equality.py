@@ -1,7 +1,5 @@
 """Compares configs by value. Agents compare bytes, in which the order of keys and the form of numbers count."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import suppress

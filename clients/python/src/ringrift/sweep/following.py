@@ -1,7 +1,5 @@
 """Follows the items of a sweep, prefix or type that were submitted before, to their end."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """Finds out what is missing from the items that were read, so that a part never looks like the whole."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import re

@@ -1,7 +1,5 @@
 """What `map` and `as_completed` of both clients share."""
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 import logging

@@ -1,7 +1,5 @@
 """A line on standard error that shows how far a sweep is."""
 
-from __future__ import annotations
-
 import logging
 import sys
 import time

@@ -1,7 +1,5 @@
 """Reads single items, and tells a reader if they wait for room."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

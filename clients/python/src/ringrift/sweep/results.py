@@ -1,7 +1,5 @@
 """Reads the ended items of a sweep, prefix or type, and raises an error afterwards if any are missing."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 

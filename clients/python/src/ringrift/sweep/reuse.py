@@ -1,7 +1,5 @@
 """Compares a request with what was submitted under the same name before, and says what becomes of it."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

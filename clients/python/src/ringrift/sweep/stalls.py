@@ -1,7 +1,5 @@
 """Tells a submitter why no result arrives."""
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Iterable

@@ -8,8 +8,6 @@ While the function runs, all clients of this process use a stand-in for the clus
 and records submitted work without running it. `peers()` gives one list, with only this process, and ends.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import json

@@ -1,7 +1,5 @@
 """Answers the requests that a job usually makes, from memory."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -4,8 +4,6 @@ Failures alone do not tell a broken worker from bad items, so a failing worker h
 it rests whenever they have completed something, and leaves last attempts to them while they work.
 """
 
-from __future__ import annotations
-
 import math
 
 _FAILURES_IN_A_ROW = 2

@@ -3,8 +3,6 @@
 It exchanges lines of JSON with the worker over a socket. It starts no thread, so the function may fork.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import dataclasses

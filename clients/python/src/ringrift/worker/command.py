@@ -1,7 +1,5 @@
 """Runs a command for each work item. The item is in its environment, and its exit status is the outcome."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

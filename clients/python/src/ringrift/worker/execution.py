@@ -1,7 +1,5 @@
 """The ways to run a work item, as the worker sees them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Protocol
 

@@ -1,7 +1,5 @@
 """What a worker's function is given."""
 
-from __future__ import annotations
-
 import os
 import re
 import socket

@@ -1,7 +1,5 @@
 """Settings that programs make under their `__main__` guard, and that the process of an isolated function takes over."""
 
-from __future__ import annotations
-
 import logging
 import multiprocessing
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Runs a function in the worker's own process: a coroutine function as a task, and any other in a thread."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import inspect

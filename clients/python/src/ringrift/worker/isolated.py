@@ -3,8 +3,6 @@
 The process is started afresh and not forked, because CUDA, threads and connections do not survive a fork.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import json

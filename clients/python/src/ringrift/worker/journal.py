@@ -4,8 +4,6 @@ Several workers may share a node id, so the id alone proves nothing. Each worker
 keeps locked, and the kernel unlocks it when the worker dies. In a pod, /dev/shm outlives the restart of a container.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import os

@@ -1,7 +1,5 @@
 """The files through which a job's child processes report progress, and learn that the job has to stop."""
 
-from __future__ import annotations
-
 import functools
 import json
 import os

@@ -1,7 +1,5 @@
 """How an attempt ended, as plain data. It holds no frame or object of the user's, so their memory can be freed."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import signal

@@ -1,7 +1,5 @@
 """Decides how many items a worker claims ahead of their turn, so that short jobs do not wait for the network."""
 
-from __future__ import annotations
-
 from ..model import WorkItem
 
 # An item that was claimed ahead is given back if it would have to wait longer.

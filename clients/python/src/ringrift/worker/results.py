@@ -1,7 +1,5 @@
 """Reports the results of short items in batches, because a request costs the cluster far more than an item does."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
@@ -81,7 +79,7 @@ class ResultBatcher:
         while self._waiting:
             if not self._is_filled():
                 self._filled.clear()
-                with suppress(asyncio.TimeoutError):
+                with suppress(TimeoutError):
                     await asyncio.wait_for(self._filled.wait(), _FILL_SECONDS)
             batch, self._waiting = self._waiting[:_MAX_ITEMS], self._waiting[_MAX_ITEMS:]
             with suppress(Exception):  # Each item meets the error again, in a request of its own.

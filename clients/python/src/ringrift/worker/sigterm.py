@@ -3,8 +3,6 @@
 Nothing else shows it: libraries replace the handler, return early after the signal, and put the old handler back.
 """
 
-from __future__ import annotations
-
 import _signal  # type: ignore[import-not-found]
 import signal
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Notices that the files of a worker's function were edited while it runs."""
 
-from __future__ import annotations
-
 import logging
 import math
 import sys

@@ -1,7 +1,5 @@
 """Shows where a user's code is, without this package's frames."""
 
-from __future__ import annotations
-
 import traceback
 from pathlib import Path
 from types import FrameType

@@ -1,7 +1,5 @@
 """What a process needs around its worker or leader: a check that it is meant to be one, a log, and a sure exit."""
 
-from __future__ import annotations
-
 import logging
 import multiprocessing
 import os

@@ -1,7 +1,5 @@
 """Lets any thread stop a worker, even one that still waits for its agent."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 

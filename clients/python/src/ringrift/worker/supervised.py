@@ -1,7 +1,5 @@
 """What isolated functions and commands have in common: a process tree for each work item."""
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence

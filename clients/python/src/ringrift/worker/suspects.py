@@ -4,8 +4,6 @@ Nobody can tell which item has killed a worker. An item is a suspect once that h
 its last attempt. A suspect never runs beside another item that has lost a worker. Other work goes on beside it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ..model import PastAttempt, WorkItem
