@@ -1,5 +1,6 @@
 package io.ringrift.agent.handover;
 
+import io.ringrift.agent.time.Durations;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,20 +13,30 @@ final class HandoverPlanner {
     /** Once every candidate has been tried, this is the time between two handovers. */
     private static final Duration BACKOFF = Duration.ofMinutes(10);
 
+    private static final Duration FIRST_SKIP = Duration.ofSeconds(2);
+
     private final Map<String, Duration> skippedUntil = new HashMap<>();
     private Attempts attempts = Attempts.NONE;
     private Duration tookOver = Duration.ZERO;
     private Duration lastTrouble = Duration.ZERO;
+    private Duration nextSkip = FIRST_SKIP;
     private boolean backsOff;
 
     void inherit(Attempts earlier, Duration now) {
         attempts = earlier;
+        nextSkip = FIRST_SKIP;
         tookOver = now;
         lastTrouble = now;
     }
 
-    void skip(String member, Duration until) {
-        skippedUntil.put(member, until);
+    void declined(String member, Duration now) {
+        skippedUntil.put(member, now.plus(FIRST_SKIP));
+    }
+
+    /** Even a handover that fails may stop the functions that still run, so the pause doubles. */
+    void notElected(String member, Duration now) {
+        skippedUntil.put(member, now.plus(nextSkip));
+        nextSkip = Durations.min(nextSkip.multipliedBy(2), BACKOFF);
     }
 
     /** Whether the last plan found a better member, but has to wait. */
@@ -40,7 +51,10 @@ final class HandoverPlanner {
                 .filter(member -> own.hasFewerThan(reports.get(member)))
                 .toList();
         lastTrouble = better.isEmpty() ? lastTrouble : now;
-        attempts = now.minus(lastTrouble).compareTo(BACKOFF) < 0 ? attempts : Attempts.NONE;
+        if (now.minus(lastTrouble).compareTo(BACKOFF) >= 0) {
+            attempts = Attempts.NONE;
+            nextSkip = FIRST_SKIP;
+        }
         // If nothing runs here and nothing is being retried, a handover interrupts nothing.
         boolean triesAgain = now.minus(tookOver).compareTo(BACKOFF) >= 0 || (own.runsNothing() && !own.failing());
         List<String> allowed = better.stream()

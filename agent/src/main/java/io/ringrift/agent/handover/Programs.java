@@ -18,11 +18,6 @@ public final class Programs {
     /** A member reports with each answer to the leader's heartbeat, which comes every 2 s. */
     private static final Duration REPORT_LASTS = Duration.ofSeconds(10);
 
-    private static final Duration AFTER_NO_ANSWER = Duration.ofSeconds(5);
-
-    /** Even a handover that fails may stop the functions that still run. */
-    private static final Duration AFTER_FAILED_HANDOVER = Duration.ofMinutes(1);
-
     private final LiveTasks tasks = new LiveTasks();
     private final ProgramWatch poller = new ProgramWatch();
     private final HandoverPlanner planner = new HandoverPlanner();
@@ -93,12 +88,12 @@ public final class Programs {
 
     /** That member has refused the offer, or has not answered. */
     public void declined(String member, Duration now) {
-        planner.skip(member, now.plus(AFTER_NO_ANSWER));
+        planner.declined(member, now);
     }
 
     /** That member has accepted the offer, but was not elected. */
     public void notElected(String member, Duration now) {
-        planner.skip(member, now.plus(AFTER_FAILED_HANDOVER));
+        planner.notElected(member, now);
     }
 
     /** Present if this agent leads, and some of the leader's code runs nowhere. */

@@ -277,13 +277,13 @@ class ProgramsTest {
     }
 
     @Test
-    void aMemberThatIsNotElectedIsLeftAloneForAMinute() {
+    void handoversThatFailAreRepeatedEverMoreSlowly() {
         elects = false;
         everywhere("x");
         client("a", "x").kill();
-        run(63);
+        run(40);
 
-        assertThat(moves).containsExactly("3.0 c", "3.5 b", "63.0 c");
+        assertThat(moves).containsExactly("3.0 c", "3.5 b", "5.0 c", "7.5 b", "13.0 c", "23.5 b");
     }
 
     @Test
