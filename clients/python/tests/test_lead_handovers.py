@@ -107,8 +107,7 @@ def test_a_killed_programs_function_runs_in_another_pod(shared: Pods, options: s
 @pytest.mark.alone
 @pytest.mark.parametrize(
     ("options", "token", "limit"),
-    # Without the token, a successor always takes the full wait, which begins with the handover.
-    [("", TOKEN, 10), ("", "", 13), ("fenced=True", TOKEN, 4), ("fenced=True", "", 4)],
+    [("", TOKEN, 10), ("", "", 10), ("fenced=True", TOKEN, 4), ("fenced=True", "", 4)],
     ids=["plain", "plain without a token", "fenced", "fenced without a token"],
 )
 def test_that_takes_a_few_seconds(voters: Pods, options: str, token: str, limit: float) -> None:

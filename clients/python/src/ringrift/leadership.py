@@ -267,10 +267,11 @@ class Watch:
 
     async def _request(self) -> Any:
         headers = _reporting("error" if self.streak.is_lasting(time.monotonic()) else None)
+        grace_ms = math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)
         if self._task is None:
-            query = {"lead": "true", "name": self._name, "task": self._id}
+            query = {"lead": "true", "name": self._name, "task": self._id, "grace_ms": str(grace_ms)}
             return await self._own.request("GET", "/leader", query=query, timeout=_ASK_EVERY * 2, headers=headers)
-        body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
+        body: dict[str, object] = {"grace_ms": grace_ms}
         # A fence rejects a superseded function, so the next start need not wait for its name.
         if not (self._fenced and self.tenure.superseded):
             body["name"] = self._name

@@ -18,13 +18,17 @@ import java.util.function.Supplier;
 /** Tells the {@link ProgramService} what a request says about the program that sent it. */
 record ProgramRequests(ProgramService programs, Credential credential, Supplier<Duration> clock) {
     static final Check TASK_ID = Check.text(64);
+    static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
 
     /** Its name lacks our usual prefix, because earlier agents refuse unknown headers that have it. */
     private static final String FAILURE = "Lead-Failure";
 
     private static final Check FAILURES = Check.oneOf("error", "killed");
 
-    static final Query OF_POLL = new Query(Map.of("name", TASK_ID, "task", TASK_ID), Map.of(FAILURE, FAILURES), false);
+    static final Query OF_POLL = new Query(
+            Map.of("name", TASK_ID, "task", TASK_ID, "grace_ms", Check.digits(0, LONGEST_MILLIS)),
+            Map.of(FAILURE, FAILURES),
+            false);
     static final Query OF_TASK = ofTask();
 
     private static Query ofTask() {
@@ -45,18 +49,14 @@ record ProgramRequests(ProgramService programs, Credential credential, Supplier<
         programs.released(task, end(request));
     }
 
-    /** Anybody may poll, but a stranger must not decide who leads. */
     void polled(Request request) {
-        if (!isTrusted(request)) {
-            return;
-        }
         Optional<String> name = Optional.ofNullable(request.query().get("name"));
         Optional.ofNullable(request.query().get("task"))
                 .or(() -> name)
                 .ifPresentOrElse(task -> renewed(task, name, request), programs::polled);
     }
 
-    private boolean isTrusted(Request request) {
+    boolean isTrusted(Request request) {
         return AccessRules.isOwnPod(request.remoteHost())
                 || AccessRules.bearer(request.headers())
                         .filter(token -> credential.accepts(token, clock.get()))

@@ -66,6 +66,14 @@ final class LeadTasks {
         return renewed.isPresent();
     }
 
+    /** Whether the task is known, or half of the table is free. */
+    boolean hasSpareRoomFor(String id, Duration now) {
+        if (!tasks.containsKey(id)) {
+            forgetSilent(now);
+        }
+        return tasks.containsKey(id) || tasks.size() < LIMIT / 2;
+    }
+
     void release(String id, Duration now) {
         admit(id, now).ifPresent(task -> task.released = true);
     }

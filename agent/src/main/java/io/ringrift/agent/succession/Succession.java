@@ -129,6 +129,20 @@ public final class Succession {
         tasks.heardUntracked(now);
     }
 
+    /**
+     * A client without the credential polls with a task, which it can never release. Returns whether it may start. Such
+     * clients get half of the table at most, and count as untracked beyond that.
+     */
+    public boolean poll(String id, Duration grace, Duration now) {
+        // A poll must not renew a registered task, which would lose its name.
+        String task = "poll " + id;
+        if (!tasks.hasSpareRoomFor(task, now)) {
+            heardUntracked(now);
+            return false;
+        }
+        return renew(task, grace, now) && answer(task, now).mayStart();
+    }
+
     /** Whether the task would get another answer than its last. */
     public boolean hasNews(String id, Duration now) {
         return tasks.find(id)

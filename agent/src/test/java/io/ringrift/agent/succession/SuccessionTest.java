@@ -37,6 +37,26 @@ class SuccessionTest {
     }
 
     @Test
+    void aPollWithATaskMayStartOnceTheOthersAreQuietAndLeavesRoomForRealTasks() {
+        Succession agent = new Succession();
+        Duration grace = Duration.ofSeconds(5);
+        var leads = new Leadership(Optional.of("b"), 2, Optional.of(Leadership.Source.BULLY));
+        agent.observe(leads, 2, true, Duration.ofSeconds(100));
+        agent.inherit(2, Duration.ofSeconds(3), Duration.ofSeconds(100));
+
+        assertThat(agent.poll("first", grace, Duration.ofSeconds(104))).isFalse();
+        assertThat(agent.poll("first", grace, Duration.ofSeconds(105))).isTrue();
+        assertThat(agent.poll("restarted", grace, Duration.ofSeconds(112))).isFalse();
+        assertThat(agent.poll("restarted", grace, Duration.ofSeconds(113))).isTrue();
+
+        for (int i = 0; i < Succession.TASK_LIMIT; i++) {
+            agent.poll("flood-" + i, grace, Duration.ofSeconds(114));
+        }
+        assertThat(agent.renew("real", grace, Duration.ofSeconds(114))).isTrue();
+        assertThat(agent.poll("restarted", grace, Duration.ofSeconds(115))).isFalse();
+    }
+
+    @Test
     void theSuccessorStartsWhenAllFunctionsOfItsPredecessorHaveEnded() {
         tasks.put("other", "a");
         pass(1);

@@ -252,7 +252,8 @@ final class LeaderWatch {
     private Optional<JsonNode> request() {
         Api reporting = streak.isLasting(System.nanoTime()) ? agent.withHeader("Lead-Failure", "error") : agent;
         if (!registers) {
-            return Optional.of(reporting.get("/leader?lead=true&name=" + Api.segment(name) + "&task=" + id));
+            return Optional.of(reporting.get(
+                    "/leader?lead=true&name=" + Api.segment(name) + "&task=" + id + "&grace_ms=" + grace.toMillis()));
         }
         Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
         if (needsName()) {

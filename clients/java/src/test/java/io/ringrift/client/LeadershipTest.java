@@ -64,7 +64,7 @@ class LeadershipTest {
                 Leadership _ = options(agent.url()).start()) {
             answered.acquire();
             assertThat(agent.asked().getLast().target())
-                    .matches("/leader\\?lead=true&name=[\\w.-]{1,64}&task=[\\w-]{1,64}");
+                    .matches("/leader\\?lead=true&name=[\\w.-]{1,64}&task=[\\w-]{1,64}&grace_ms=\\d+");
         }
     }
 

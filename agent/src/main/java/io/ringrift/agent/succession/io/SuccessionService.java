@@ -50,6 +50,9 @@ public final class SuccessionService {
     /** @param held how long after the request's arrival the answer was made */
     public record HeldAnswer(Answer answer, Duration held, long duplicates) {}
 
+    /** @param view the one from which the answer was made */
+    public record PollAnswer(AgentView view, boolean mayStart) {}
+
     private record Poll(Duration arrived, Promise<HeldAnswer> reply) {}
 
     /** @param rest the context on which requests are answered */
@@ -105,6 +108,13 @@ public final class SuccessionService {
     public synchronized void release(String id) {
         succession.release(id, refresh());
         tell(refresh());
+    }
+
+    /** See {@link Succession#poll}. */
+    public synchronized PollAnswer poll(String id, Duration grace) {
+        Duration now = refresh();
+        heard(Optional.empty(), now);
+        return new PollAnswer(seen, succession.poll(id, grace, now));
     }
 
     /** See {@link Succession#heardUntracked}. */
