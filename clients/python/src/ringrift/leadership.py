@@ -254,7 +254,9 @@ class Watch:
                 last_error = None
                 if self._task is not None:
                     continue
-            await asyncio.sleep(_ASK_EVERY)
+            # A poll is not held until there is news, and nothing else delays a fenced function's start.
+            is_eager = self._fenced and not self._may_be_running and last_error is None
+            await asyncio.sleep(_ASK_EVERY / 2 if is_eager else _ASK_EVERY)
 
     def _note_wait(self, leader: str | None) -> None:
         """Logs once who leads, and once before that if nobody does."""

@@ -194,12 +194,17 @@ final class LeaderWatch {
                     lastError = failed.getClass();
                 }
                 if (lastError != null || !registers) {
-                    Transport.sleep(ASK_EVERY, "the wait for leadership");
+                    Transport.sleep(lastError == null ? betweenPolls() : ASK_EVERY, "the wait for leadership");
                 }
             }
         } catch (CancellationException closed) {
             // The watch has been closed.
         }
+    }
+
+    /** A poll is not held until there is news, and nothing else delays a fenced task's start. */
+    private synchronized Duration betweenPolls() {
+        return fenced && !hasStarted ? ASK_EVERY.dividedBy(2) : ASK_EVERY;
     }
 
     private static void await(PodLock lock) {

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public final class ProgramService implements MessageAttachment {
     public static final String OFFER_PATH = "/cluster/offer";
 
-    private static final long TICK_MILLIS = 200;
+    private static final long TICK_MILLIS = 100;
 
     private final System.Logger log = System.getLogger(ProgramService.class.getName());
     private final Context rest;
