@@ -55,6 +55,10 @@ final class NetworkFilter implements MessageFilter {
 
     @Override
     public void beforeRaftRequest(String fromPeer, String kind, byte[] body) throws IOException {
+        // A connection's next request is read only when the one before has returned. Votes use other connections.
+        if (!kind.equals("VOTE") && !kind.equals("HELLO")) {
+            run.setInstallingSnapshot(false);
+        }
         if (kind.equals("APPEND")) {
             beforeEntries(fromPeer, AppendEntriesRequestProto.parseFrom(body));
             return;
@@ -70,6 +74,9 @@ final class NetworkFilter implements MessageFilter {
             default -> MessageKind.OTHER;
         };
         passFrame(fromPeer, message, "");
+        if (message == MessageKind.SNAPSHOT_LAST) {
+            run.setInstallingSnapshot(true);
+        }
     }
 
     private static MessageKind kindOf(RequestVoteRequestProto request) {

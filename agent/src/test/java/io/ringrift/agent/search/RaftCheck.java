@@ -77,7 +77,8 @@ final class RaftCheck {
     private Optional<String> configurationDifference(Run run) {
         Optional<RaftServer.Division> peer = run.peer();
         Optional<String> group = peer.flatMap(run::groupOf);
-        if (group.isEmpty()) {
+        // Ratis takes a snapshot and then its voters in one call, during which it answers nobody.
+        if (group.isEmpty() || run.isInstallingSnapshot()) {
             return Optional.empty();
         }
         RaftLog log = peer.get().getRaftLog();

@@ -41,6 +41,7 @@ final class Run implements PeerHooks {
     private volatile long generation;
     private volatile boolean stopping;
     private volatile boolean dead;
+    private volatile boolean installingSnapshot;
 
     Run(int node, Path directory, Cluster cluster) {
         this.node = node;
@@ -97,6 +98,15 @@ final class Run implements PeerHooks {
 
     boolean isStopping() {
         return stopping;
+    }
+
+    /** Whether its peer may still be handling the last part of a snapshot. */
+    boolean isInstallingSnapshot() {
+        return installingSnapshot;
+    }
+
+    void setInstallingSnapshot(boolean installing) {
+        installingSnapshot = installing;
     }
 
     boolean isDead() {
