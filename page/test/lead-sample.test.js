@@ -122,7 +122,7 @@ test("the HTTP loop is the one that the manual shows", async () => {
 if (LONG) {
   test("the HTTP loop pauses after each failure, and its work moves to a pod where it runs", () =>
     withAgents(2, {}, async (agents) => {
-      const leader = await until("the leader", async () => (await agents[0]?.get("/leader")).leader);
+      const leader = await until("the leader", async () => (await agents[0]?.get("/leader"))?.leader);
       const source = await readFile(SAMPLE, "utf8");
       const failing = source.replace('console.log("started', 'console.log("failed"); throw "The disk is full."; $&');
       /** @type {string[]} */

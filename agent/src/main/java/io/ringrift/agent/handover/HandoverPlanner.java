@@ -68,7 +68,7 @@ final class HandoverPlanner {
                                 member -> -reports.get(member).ready())
                         .thenComparing(member -> attempts.hasTried(member, own.failing()))
                         .thenComparing(member -> !view.voters().contains(member))
-                        .thenComparing(attempts::recency)
+                        .thenComparingInt(attempts::recency)
                         .thenComparing(Comparator.reverseOrder()))
                 .map(member -> new Handover(member, Handover.Cause.of(own), attempts.plus(view.self(), own.failing())));
     }

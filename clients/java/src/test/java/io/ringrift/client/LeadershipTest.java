@@ -88,6 +88,7 @@ class LeadershipTest {
                 closing.join();
 
                 assertThatCode(connection.getInputStream()::readAllBytes).doesNotThrowAnyException();
+            } finally {
                 Reference.reachabilityFence(client);
             }
         }
