@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -98,8 +99,8 @@ class ProgramHandoverIT {
         tasks.get(first).frozen = true;
         await().during(Duration.ofSeconds(8)).atMost(Duration.ofSeconds(9)).until(() -> leader().equals(first));
         tasks.get(first).frozen = false;
-        int answers = tasks.get(first).answers;
-        await().until(() -> tasks.get(first).answers > answers + 1);
+        int answers = tasks.get(first).answers.get();
+        await().until(() -> tasks.get(first).answers.get() > answers + 1);
         tasks.get(first).kill();
 
         await().atMost(Duration.ofSeconds(5)).until(() -> !leader().equals(first));
@@ -146,7 +147,7 @@ class ProgramHandoverIT {
     }
 
     private void awaitAsking() {
-        await().atMost(AgentCluster.PATIENCE).until(() -> programs.stream().allMatch(each -> each.answers > 1));
+        await().atMost(AgentCluster.PATIENCE).until(() -> programs.stream().allMatch(each -> each.answers.get() > 1));
     }
 
     private static String program(AgentProcess agent) {
@@ -166,7 +167,7 @@ class ProgramHandoverIT {
     private final class Program {
         volatile String failure = "";
         volatile boolean frozen;
-        volatile int answers;
+        final AtomicInteger answers = new AtomicInteger();
         private final Thread thread;
 
         Program(AgentProcess agent, String from, String line, String headers, String body) {
@@ -205,7 +206,7 @@ class ProgramHandoverIT {
                 length = header.startsWith("content-length") ? Long.parseLong(header.split(" ", 2)[1]) : length;
             }
             assertThat(in.skip(length)).isEqualTo(length);
-            answers = answers + 1;
+            answers.incrementAndGet();
         }
 
         /** An interrupt closes the socket of a virtual thread. */
