@@ -11,4 +11,14 @@ public interface Token {
     default String token() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+
+    /** The constant that is written so. A newer agent may send one that this version lacks. */
+    static <E extends Enum<E> & Token> E of(Object token, E ifUnknown) {
+        for (E constant : ifUnknown.getDeclaringClass().getEnumConstants()) {
+            if (constant.token().equals(token)) {
+                return constant;
+            }
+        }
+        return ifUnknown;
+    }
 }

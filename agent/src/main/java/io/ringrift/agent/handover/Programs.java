@@ -4,7 +4,6 @@ import io.ringrift.agent.handover.ProgramWatch.State;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -117,7 +116,7 @@ public final class Programs {
         }
         return here.ended() > 0 && here.poller() != State.SLOW
                 ? "silent"
-                : here.poller().name().toLowerCase(Locale.ROOT);
+                : here.poller().token();
     }
 
     private OwnPrograms here(Duration now) {

@@ -122,12 +122,7 @@ final class Fields {
      */
     <T extends Enum<T> & Token> T token(String name, T unknown) throws Malformed {
         String token = token(name);
-        for (T constant : unknown.getDeclaringClass().getEnumConstants()) {
-            if (constant.token().equals(token)) {
-                return constant;
-            }
-        }
-        return unknown;
+        return Token.of(token, unknown);
     }
 
     /** The same for a field that may be absent. */

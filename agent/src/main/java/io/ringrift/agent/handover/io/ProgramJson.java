@@ -1,5 +1,6 @@
 package io.ringrift.agent.handover.io;
 
+import io.ringrift.agent.config.Token;
 import io.ringrift.agent.handover.Attempts;
 import io.ringrift.agent.handover.ProgramReport;
 import io.ringrift.agent.handover.ProgramWatch;
@@ -8,7 +9,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The JSON of reports and attempts between agents. Whatever is missing or unknown counts as nothing. */
 final class ProgramJson {
@@ -35,10 +35,7 @@ final class ProgramJson {
         return new ProgramReport(
                 count(said.getValue("ready")),
                 count(said.getValue("expected")),
-                Stream.of(ProgramWatch.State.values())
-                        .filter(state -> state.token().equals(said.getValue("poller")))
-                        .findFirst()
-                        .orElse(ProgramWatch.State.NONE),
+                Token.of(said.getValue("poller"), ProgramWatch.State.NONE),
                 Duration.ofSeconds(count(said.getValue("unchanged_s"))));
     }
 

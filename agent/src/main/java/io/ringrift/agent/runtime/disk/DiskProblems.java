@@ -5,7 +5,6 @@ import io.ringrift.agent.disk.DiskProblem;
 import io.ringrift.agent.peers.MessageAttachment;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -45,8 +44,8 @@ public final class DiskProblems implements MessageAttachment {
             peers.remove(sender);
         } else if (peers.size() < MAX_PEERS || peers.containsKey(sender)) {
             DiskProblem problem = new DiskProblem(
-                    constant(said.getValue("cause"), DiskProblem.Cause.FAILING),
-                    constant(said.getValue("impact"), DiskProblem.Impact.ALL));
+                    Token.of(said.getValue("cause"), DiskProblem.Cause.FAILING),
+                    Token.of(said.getValue("impact"), DiskProblem.Impact.ALL));
             peers.put(sender, new Heard(problem, now));
         }
     }
@@ -61,12 +60,5 @@ public final class DiskProblems implements MessageAttachment {
                                 .filter(peer -> !peer.getKey().equals(self))
                                 .map(peer -> peer.getValue().problem.describe(peer.getKey())))
                 .reduce((first, next) -> first + " " + next);
-    }
-
-    private static <E extends Enum<E> & Token> E constant(Object token, E ifUnknown) {
-        return Arrays.stream(ifUnknown.getDeclaringClass().getEnumConstants())
-                .filter(constant -> constant.token().equals(token))
-                .findFirst()
-                .orElse(ifUnknown);
     }
 }
