@@ -75,7 +75,15 @@ go_build() {                                                    # go_build PACKA
   [ ! -f "$BIN/server" ] || mv "$BIN/server" "$BIN/etcd"
 }
 
-stamp() { { cat "$HERE"/go.mod "$HERE"/go.sum "$HERE"/*/main.go; build_flags; } | sha256sum | cut -d' ' -f1; }   # all that decides what is built
+# Helm is not in go.mod, because it does not compile with the libraries of a newer Kubernetes.
+build_helm() {
+  GOBIN=$BIN CGO_ENABLED=0 go install -trimpath -ldflags='-s -w' "helm.sh/helm/v4/cmd/helm@$(makers_release --pin helm)" ||
+    die "Helm could not be compiled (Go's output is above); the next attempt reuses what was built"
+}
+
+stamp() {                                                       # all that decides what is built
+  { cat "$HERE"/go.mod "$HERE"/go.sum "$HERE"/*/main.go; build_flags; makers_release --pin helm; } | sha256sum | cut -d' ' -f1
+}
 
 is_current() { [ "$(cat "$BIN/.stamp" 2>/dev/null)" = "$(stamp)" ]; }
 
@@ -88,6 +96,7 @@ compile_pinned() {
     say "building Kubernetes $VERSION and what it runs on, from Go modules: about 12 minutes on two cores, once"
     rm -f "$BIN/.stamp"
     go_build tool ./coredns ./pause
+    build_helm
     stamp >"$BIN/.stamp"
   fi
   exec 9>&-

@@ -54,7 +54,8 @@ clients() {
   installed_go || die "found neither conda nor Go $(needed_go) to get kubectl and helm with"
   mkdir -p "$BIN"
   say "building kubectl and helm from Go modules: two or three minutes, once"
-  go_build k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm
+  go_build k8s.io/kubernetes/cmd/kubectl
+  build_helm
   echo "$BIN"
 }
 
