@@ -30,7 +30,7 @@
     <!-- The one place where a version stands. Quarkus, QOSDK, JOSDK and Fabric8 go together: docs/internals/adr/0002-java-stack.md. -->
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
-    <vertx.version>5.2.4</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <micrometer.version>1.18.1</micrometer.version>
     <ratis.version>3.3.1</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>

@@ -74,6 +74,17 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+      <exclusions>
+        <!-- The agent does not bridge the event bus to browsers. -->
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-eventbus-bridge-common</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-bridge-common</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
