@@ -103,7 +103,7 @@ public record AgentView(
 
     /** Whether this node leads by Raft, but has no lease at this moment. The next heartbeats may renew it. */
     public boolean hasLapsedLease() {
-        return !mayAct && leadership.isByRaft() && leadership.leader().equals(Optional.of(nodeId));
+        return !mayAct && leadership.isByRaft() && leadership.isHeldBy(nodeId);
     }
 
     /** Raft's voters, as its peer here has them, else as they are configured. */

@@ -18,6 +18,10 @@ public record Leadership(Optional<String> leader, long epoch, Optional<Source> s
         BULLY
     }
 
+    public boolean isHeldBy(String nodeId) {
+        return leader.equals(Optional.of(nodeId));
+    }
+
     public boolean isByRaft() {
         return source.equals(Optional.of(Source.RAFT));
     }

@@ -3,7 +3,6 @@ package io.ringrift.agent.handover;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +20,7 @@ public record Candidates(
         String self, boolean leads, boolean mayHandOver, Set<String> members, Set<String> voters, boolean byRaft) {
 
     public static Candidates of(AgentView view) {
-        boolean leads = view.leadership().leader().equals(Optional.of(view.nodeId()));
+        boolean leads = view.leadership().isHeldBy(view.nodeId());
         // Only the leader pays for the size of the cluster.
         Set<String> members = (leads ? view.members().stream() : Stream.<Member>empty())
                 .filter(member ->

@@ -79,7 +79,7 @@ public final class IncidentLog {
     private void followLeadership(AgentView view) {
         boolean bullyDecides = view.config().consensusMode() == ConsensusMode.BULLY;
         boolean leadsByBully = bullyDecides
-                && view.leadership().leader().filter(view.nodeId()::equals).isPresent();
+                && view.leadership().isHeldBy(view.nodeId());
         Optional<Long> term = view.raft()
                 .peer()
                 .filter(peer -> peer.role() == RaftRole.LEADER)

@@ -68,10 +68,7 @@ final class LeadTasks {
 
     /** Whether the task is known, or half of the table is free. */
     boolean hasSpareRoomFor(String id, Duration now) {
-        if (!tasks.containsKey(id)) {
-            forgetSilent(now);
-        }
-        return tasks.containsKey(id) || tasks.size() < LIMIT / 2;
+        return hasRoomFor(id, LIMIT / 2, now);
     }
 
     void release(String id, Duration now) {
@@ -113,13 +110,17 @@ final class LeadTasks {
     }
 
     private Optional<Task> admit(String id, Duration now) {
-        if (!tasks.containsKey(id)) {
-            forgetSilent(now);
-            if (tasks.size() < LIMIT) {
-                tasks.put(id, new Task(id, now));
-            }
+        return hasRoomFor(id, LIMIT, now)
+                ? Optional.of(tasks.computeIfAbsent(id, _ -> new Task(id, now)))
+                : Optional.empty();
+    }
+
+    private boolean hasRoomFor(String id, int limit, Duration now) {
+        if (tasks.containsKey(id)) {
+            return true;
         }
-        return Optional.ofNullable(tasks.get(id));
+        forgetSilent(now);
+        return tasks.size() < limit;
     }
 
     private void forgetSilent(Duration now) {

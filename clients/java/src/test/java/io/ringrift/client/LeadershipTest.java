@@ -3,6 +3,7 @@ package io.ringrift.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import io.ringrift.client.StubAgent.Answer;
 import java.io.IOException;
@@ -80,9 +81,7 @@ class LeadershipTest {
             try (Socket connection = server.accept()) {
                 connection.setSoTimeout(10_000);
                 refuse(connection, '}');
-                while (log.with("Cannot determine the leader").isEmpty()) {
-                    Thread.sleep(Duration.ofMillis(5));
-                }
+                await().until(() -> !log.with("Cannot determine the leader").isEmpty());
                 Thread closing = Thread.ofVirtual().start(leadership::close);
                 refuse(connection, '\n');
                 closing.join();

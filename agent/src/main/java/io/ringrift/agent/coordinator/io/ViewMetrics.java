@@ -62,7 +62,7 @@ public final class ViewMetrics {
                 () -> flag(view.get().leadership().leader().isPresent()));
         metrics.gauge("ringrift_is_leader", "1 while this node leads.", () -> {
             AgentView now = view.get();
-            return flag(now.leadership().leader().filter(now.nodeId()::equals).isPresent());
+            return flag(now.leadership().isHeldBy(now.nodeId()));
         });
     }
 

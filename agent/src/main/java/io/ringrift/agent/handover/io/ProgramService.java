@@ -82,7 +82,7 @@ public final class ProgramService implements MessageAttachment {
 
     public synchronized void polled() {
         AgentView now = view.get();
-        programs.polled(now.leadership().leader().equals(Optional.of(now.nodeId())), clock.get());
+        programs.polled(now.leadership().isHeldBy(now.nodeId()), clock.get());
     }
 
     /** The fields of {@code lead} in the status that describe the programs. */
@@ -153,7 +153,7 @@ public final class ProgramService implements MessageAttachment {
 
     private synchronized void finish(String to, AgentView after) {
         isHandingOver = false;
-        if (!after.leadership().leader().equals(Optional.of(to))) {
+        if (!after.leadership().isHeldBy(to)) {
             log.log(Level.WARNING, "[Agent] {0} did not take over, so the leader''s code may still run nowhere", to);
             programs.notElected(to, clock.get());
         }
