@@ -332,6 +332,8 @@ public final class KubeApi implements AutoCloseable {
                 "--etcd-servers=http://127.0.0.1:" + etcdPort,
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
+                // A Service's endpoint may not be a loopback address, and newer servers refuse to start with one.
+                "--endpoint-reconciler-type=none",
                 "--secure-port=" + port,
                 "--cert-dir=" + directory.resolve("certificates"),
                 "--token-auth-file=" + tokens,
@@ -368,6 +370,7 @@ public final class KubeApi implements AutoCloseable {
                 .atMost(Duration.ofMinutes(3))
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptions()
+                .failFast("kube-apiserver has ended, log in " + directory, () -> !serving.isAlive())
                 .until(() -> "ok".equals(client.raw("/readyz")));
     }
 
