@@ -1,6 +1,7 @@
 package io.ringrift.operator.injection;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.Labels;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class LegacyPartition {
             return Optional.of(new Injection.CleanUp(workload, patch.json()));
         }
         return patch.managers.stream()
-                .filter(LegacyPartition::isLeftOver)
+                .filter(manager -> isLeftOver(manager, workload))
                 .findFirst()
                 .map(ours -> {
                     patch.managers.remove(ours);
@@ -59,13 +60,19 @@ public final class LegacyPartition {
     }
 
     /** The owner's own tool may use the same library, but then it has other fields too. */
-    private static boolean isLeftOver(JsonNode manager) {
+    private static boolean isLeftOver(JsonNode manager, StatefulSet workload) {
         JsonNode block = manager.at(WorkloadPatch.owned(BLOCK));
         return manager.path("manager").asText().equals(MANAGER)
                 && block.isObject()
-                && !block.has("f:maxUnavailable")
+                && (!block.has("f:maxUnavailable") || (block.has(".") && hasDefaultPace(workload)))
                 && Stream.of("", "/spec", STRATEGY)
                         .allMatch(parent ->
                                 manager.at(WorkloadPatch.owned(parent)).size() == 1);
+    }
+
+    /** Since Kubernetes 1.37, whoever adds the block also owns the default of {@code maxUnavailable}. */
+    private static boolean hasDefaultPace(StatefulSet workload) {
+        return new IntOrString(1)
+                .equals(workload.getSpec().getUpdateStrategy().getRollingUpdate().getMaxUnavailable());
     }
 }
