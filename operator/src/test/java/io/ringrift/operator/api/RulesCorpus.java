@@ -378,7 +378,7 @@ public final class RulesCorpus {
                         "a quick roll of an adopted workload",
                         "{stage: 0, workloadRef: {name: a}, updateStrategy: {maxUnavailable: 2}}",
                         "set updateStrategy or workloadRef, not both"),
-                new Bad("no steps", "{stage: 0, rollout: {steps: []}}", "should have at least 1 items"),
+                new Bad("no steps", "{stage: 0, rollout: {steps: []}}", "have at least 1 item"),
                 new Bad(
                         "a recovery before the first",
                         "{stage: 0, consensus: {recoveryGeneration: -1}}",
