@@ -103,6 +103,8 @@ class DamagedDiskIT {
                     && itself.get("/raft/status").json().getInteger("applied_index") != null;
         });
         assertThat(voter.output()).contains("is damaged");
+        // It has the state before it is a voter again.
+        cluster.awaitVoters(List.of("n-0", "n-1", "n-2"));
         // Its vote is needed now.
         cluster.agent("n-1").kill();
         await().ignoreExceptions()
