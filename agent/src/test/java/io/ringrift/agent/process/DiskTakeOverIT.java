@@ -7,12 +7,10 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that was restored into a cluster of another name. */
-@Tag("long")
 class DiskTakeOverIT {
     @Test
     void isLeftAloneUntilItsOwnerIsNamed(@TempDir Path root) {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters lose their disks while Raft is off. Only the loss of something that was stored waits for a person. */
-@Tag("long")
 class DisksLostWhileOffIT {
     private static final String STATE_GROUP = "RINGRIFT_RAFT_STATE_GROUP";
 
@@ -38,6 +37,7 @@ class DisksLostWhileOffIT {
     }
 
     @Test
+    @Tag("long")
     void aGroupThatStoredNothingIsFoundedAgain() {
         long epoch = cluster.awaitLeader().getLong("epoch");
         loseDisks(2);
@@ -50,6 +50,7 @@ class DisksLostWhileOffIT {
     }
 
     @Test
+    @Tag("long")
     @Tag("releases")
     void releasedAgentsOnTheNewDisksFoundItToo() {
         agents.subList(0, 2).forEach(agent -> agent.use(ReleasedVersion.agentJar()));
@@ -59,6 +60,7 @@ class DisksLostWhileOffIT {
     }
 
     @Test
+    @Tag("long")
     void theUnusedLogsOfFormerVotersDoNotPreventIt() {
         keys.put("RAFT_VOTERS", "n-0");
         configure(true, "raft");
@@ -89,6 +91,7 @@ class DisksLostWhileOffIT {
     }
 
     @Test
+    @Tag("long")
     void anUnusedLogWaitsForAPersonIfTheConfigurationNamesAState() {
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));
         loseDisks(2);
@@ -97,6 +100,7 @@ class DisksLostWhileOffIT {
     }
 
     @Test
+    @Tag("long")
     void tokensRiseInANewGroupAlthoughNoEpochIsSkipped() {
         long token = takeToken();
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));

@@ -124,7 +124,6 @@ class ElectionIT {
         new StateClient(next).post("/crash", request).expect(409);
     }
 
-    @Tag("long")
     @Test
     void aFrozenLeaderIsReplacedAndDoesNotActWhenItWakes() {
         JsonObject first = cluster.awaitLeader();
@@ -141,7 +140,6 @@ class ElectionIT {
         assertThat(settled.getLong("epoch")).isEqualTo(second.getLong("epoch"));
     }
 
-    @Tag("long")
     @Test
     void epochsRiseOverARestartOfEveryAgent() {
         JsonObject first = cluster.awaitLeader();

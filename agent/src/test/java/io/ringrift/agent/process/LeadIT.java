@@ -53,7 +53,6 @@ class LeadIT {
     }
 
     @Test
-    @Tag("long")
     void underRaftToo() throws Exception {
         handOverTwice(new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS));
     }
@@ -80,7 +79,6 @@ class LeadIT {
         expect("end " + second.nodeId(), "start " + first.nodeId());
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "STOP", "TERM"})
     void theTaskEndsWithItsAgentBeforeTheNextStarts(String signal) throws Exception {

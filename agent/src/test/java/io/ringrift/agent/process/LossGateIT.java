@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +46,6 @@ class LossGateIT {
     }
 
     @Test
-    @Tag("long")
     void theRestoreJobDoesNotReplaceALostStateWithAnEmptyOne(@TempDir Path root) throws Exception {
         try (BackupJobs jobs = new BackupJobs(root, Map.of(REQUIRED, "1-0000000a"))) {
             jobs.start();

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters that all start again: under a mistyped cluster name, under the right one, and with new disks. */
-@Tag("long")
 class LostStateIT {
     private static final String KEY = "/kv/kept";
     private static final String VALUE = "{\"value\":1}";
@@ -66,6 +65,7 @@ class LostStateIT {
 
     /** As pods without volumes do whose work ends at different times: the last one tells the first that return of its group. */
     @Test
+    @Tag("long")
     void whereTheDisksGoOneAfterTheOtherTheyGoOnToo() {
         with(cluster -> {
             cluster.awaitRaft(cluster.agents());

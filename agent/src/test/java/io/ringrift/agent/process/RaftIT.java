@@ -69,7 +69,6 @@ class RaftIT {
                 .isGreaterThan(commit);
     }
 
-    @Tag("long")
     @Test
     void everyStageAndBackKeepsOneLeaderAndRisingEpochs() {
         start("bully", false);
@@ -111,7 +110,6 @@ class RaftIT {
         assertThat(third.getLong("epoch")).isGreaterThan(second.getLong("epoch"));
     }
 
-    @Tag("long")
     @Test
     void aLostDiskIsANewVoterAndALostMajorityIsSaidAndTheRestGoesOn() {
         start("raft", true);

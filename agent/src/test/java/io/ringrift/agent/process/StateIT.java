@@ -170,7 +170,6 @@ class StateIT {
                 .isEqualTo(200);
     }
 
-    @Tag("long")
     @Test
     void leadersThatLeaveFailNobodyAndThoseThatAreKilledLoseNothing() {
         start();
@@ -270,7 +269,6 @@ class StateIT {
         }
     }
 
-    @Tag("long")
     @Test
     void everyStageDownAndUpAgainKeepsTheState() {
         start();

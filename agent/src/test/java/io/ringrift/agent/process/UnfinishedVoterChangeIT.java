@@ -7,12 +7,10 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator removes a pod once the voters no longer name it, so they must name it for as long as they need it. */
-@Tag("long")
 class UnfinishedVoterChangeIT {
     @Test
     void aVoterIsReportedUntilItsRemovalIsCommitted(@TempDir Path root) {
