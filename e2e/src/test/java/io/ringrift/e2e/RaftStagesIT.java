@@ -32,7 +32,8 @@ class RaftStagesIT {
                 kubernetes,
                 "raft",
                 "raft",
-                "{stage: 0, replicas: 5, rollout: {soak: 0s, verify: 1s, steps: [\"1\", \"100%\"]}, agent: {resources: {requests: {cpu: 50m}}}}");
+                "{stage: 0, replicas: 5, ephemeralState: true, rollout: {soak: 0s, verify: 1s, steps: [\"1\", \"100%\"]},"
+                        + " agent: {resources: {requests: {cpu: 50m}}}}");
         ring.awaitReadyWith(PODS.size());
         ring.walkTo(4);
     }
