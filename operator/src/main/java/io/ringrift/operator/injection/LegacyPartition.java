@@ -73,6 +73,9 @@ public final class LegacyPartition {
     /** Since Kubernetes 1.37, whoever adds the block also owns the default of {@code maxUnavailable}. */
     private static boolean hasDefaultPace(StatefulSet workload) {
         return new IntOrString(1)
-                .equals(workload.getSpec().getUpdateStrategy().getRollingUpdate().getMaxUnavailable());
+                .equals(workload.getSpec()
+                        .getUpdateStrategy()
+                        .getRollingUpdate()
+                        .getMaxUnavailable());
     }
 }
