@@ -4,8 +4,10 @@ import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.SecuritySpec;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,8 +72,8 @@ final class Isolation {
     static String explain(Facts facts, String symptoms) {
         ClusterObservation seen = facts.observation();
         List<String> isolated = seen.isolated().stream()
-                .filter(member -> seen.isPresent(member)
-                        && seen.pods().get(member).created().plus(JOINING).isBefore(facts.now()))
+                .filter(member ->
+                        seen.isPresent(member) && hadTimeToJoin(seen.pods().get(member), facts.now()))
                 .toList();
         if (isolated.isEmpty() || areAllIsolated(seen)) {
             return symptoms;
@@ -81,6 +83,11 @@ final class Isolation {
                 + " a new pod finds the others, and then TCP "
                 + facts.cluster().getSpec().ports().http()
                 + " between the pods. " + symptoms;
+    }
+
+    /** A pod may wait long for its volume or its image, so the time counts from its agent's start. */
+    private static boolean hadTimeToJoin(PodObservation pod, Instant now) {
+        return pod.unreadyAgentStart().orElse(pod.created()).plus(JOINING).isBefore(now);
     }
 
     private static boolean areAllIsolated(ClusterObservation seen) {

@@ -826,6 +826,23 @@ class StatusReportTest {
     }
 
     @Test
+    void anAgentThatHasJustStartedInAnOldPodDoesNotPointToDns() {
+        List<AgentReport> voters = Reports.blocked("0>2", "1>2").reports();
+        var alone = three(voters.get(0), voters.get(1), voters.get(2).withView(Map.of("demo-2", "ALIVE")));
+        Map<String, PodObservation> pods = new HashMap<>(alone.pods());
+        pods.compute("demo-2", (_, pod) -> pod.withReady(false).withUnreadyAgentStart(Optional.of(LATER)));
+        var seen = new ClusterObservation(VOTERS, pods, alone.replies());
+        RingRiftCluster cluster = cluster("{stage: 4}", null);
+
+        assertThat(condition(report(cluster, seen, LATER.plusSeconds(2), rest(4, 1)), "Ready")
+                        .getMessage())
+                .doesNotContain("DNS");
+        assertThat(condition(report(cluster, seen, LATER.plusSeconds(20), rest(4, 1)), "Ready")
+                        .getMessage())
+                .contains("check DNS");
+    }
+
+    @Test
     void anInitContainerThatDoesNotEndIsNamed() {
         PodObservation pod = waiting("""
                 status:
