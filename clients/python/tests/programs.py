@@ -38,6 +38,9 @@ def mark(name):
 # The shell's counterpart of `mark`, which takes a pid other than the shell's own as well.
 MARK = 'mark() { echo "${2:-$$}" > "$1.new"; mv "$1.new" "$1"; }; '
 
+# The child marks, because it misses a SIGTERM that comes before its fork, or while it still has the shell's trap.
+SLEEPS = "(mark began; exec sleep 600) & wait"
+
 
 class Program(subprocess.Popen[bytes]):
     """A process whose output goes to a file."""

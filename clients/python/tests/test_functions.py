@@ -168,7 +168,7 @@ def test_other_items_finish_before_a_function_that_hangs_ends_the_worker(
 WAYS_TO_WAIT = """
 import concurrent.futures
 
-SAVES = "trap 'sleep 0.2; touch saved-$0; exit' TERM; sleep 600 & echo $! > $0.new; mv $0.new $0; wait"
+SAVES = "trap 'sleep 0.2; touch saved-$0; exit' TERM; sh -c 'echo $$ >$0.new; mv $0.new $0; exec sleep 600' $0 & wait"
 shared = []
 
 def script(work):

@@ -15,7 +15,7 @@ import pytest
 import ringrift
 
 from .agents import TOKEN, until
-from .programs import MARK, RINGRIFT, Programs, alive
+from .programs import MARK, RINGRIFT, SLEEPS, Programs, alive
 
 LEADS = {"leader": "n-0", "epoch": 1, "since_epoch": 1, "is_self": True, "may_start": True}
 FOLLOWS = {"leader": "n-1", "epoch": 2, "is_self": False}
@@ -110,7 +110,7 @@ def test_the_release_says_how_a_command_ended_by_itself(
 def test_a_command_that_was_told_to_stop_has_not_failed(
     agent: MockAgent, programs: Programs, cause: str, trap: str
 ) -> None:
-    guard = programs.start(*RINGRIFT, "lead", "--", "sh", "-c", f"{MARK}{trap}mark began; sleep 600 & wait")
+    guard = programs.start(*RINGRIFT, "lead", "--", "sh", "-c", MARK + trap + SLEEPS)
     programs.marked("began")
 
     if cause == "signal":

@@ -10,7 +10,7 @@ import ringrift
 
 from .agents import ROOT, TOKEN, Cluster, until
 from .limited_tokens import Tokens, send
-from .programs import MARK, RINGRIFT, Program, working
+from .programs import MARK, RINGRIFT, SLEEPS, Program, working
 
 
 @pytest.fixture(scope="module")
@@ -247,7 +247,7 @@ def test_a_revocation_stops_the_job_and_the_worker(client, tokens, work_type, tm
         "--",
         "sh",
         "-c",
-        f"{MARK} trap 'mark stopped; exit 1' TERM; mark began; sleep 600 & wait",
+        f"{MARK} trap 'mark stopped; exit 1' TERM; {SLEEPS}",
     ]
     with Program(run, tmp_path / "log", {"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE": "token"}) as worker:
         try:
