@@ -3,9 +3,7 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,8 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A workload that somebody else owns, on a real API server: two who apply, and neither takes from the other. */
 @ExtendWith(SharedKubeApi.class)
@@ -266,54 +262,12 @@ class WorkloadRefIT {
         }
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            defaulted | {}                    |                                 | 0
-            no-block  | {rollingUpdate: null} |                                 |
-            halted    | {}                    | {rollingUpdate: {partition: 3}} | 3
-            """)
-    void aPartitionThatAnEarlierOperatorRaisedIsGivenBack(String name, String before, String since, Integer expected) {
-        apply(name, 3, "main", "app:1");
-        patch(
-                name,
-                "owner",
-                "metadata: {annotations: {ringrift.io/inject: " + name + "}}\nspec: {updateStrategy: " + before + "}");
-        patch(
-                name,
-                null,
-                "metadata: {annotations: {ringrift.io/owners-partition: '0'}}\nspec: {updateStrategy: {rollingUpdate: {partition: 2}}}");
-        if (since != null) {
-            patch(name, "owner", "spec: {updateStrategy: " + since + "}");
-        }
-        try (var _ = new TestCluster(client, namespace, name).create("{stage: 0, workloadRef: {name: " + name + "}}")) {
-            await("the agent").atMost(PATIENCE).until(() -> containers(name).contains("ringrift-agent"));
-            StatefulSet after = workload(name);
-            var block = after.getSpec().getUpdateStrategy().getRollingUpdate();
-            assertThat(block == null ? null : block.getPartition()).isEqualTo(expected);
-            assertThat(after.getMetadata().getAnnotations()).containsOnlyKeys("ringrift.io/inject");
-            assertThat(after.getMetadata().getManagedFields())
-                    .extracting(ManagedFieldsEntry::getManager)
-                    .containsOnly("owner", "ringrift-injector");
-        }
-    }
-
     private static void recreate(String name) {
         StatefulSet saved = workload(name);
         client.resource(saved).delete();
         saved.getMetadata().setManagedFields(null);
         saved.getMetadata().setResourceVersion(null);
         client.resource(saved).create();
-    }
-
-    private static void patch(String name, String manager, String yaml) {
-        client.resource(workload(name))
-                .patch(
-                        new PatchContext.Builder()
-                                .withPatchType(PatchType.JSON_MERGE)
-                                .withFieldManager(manager)
-                                .build(),
-                        Serialization.unmarshal(yaml, JsonNode.class).toString());
     }
 
     private static void awaitReason(TestCluster cluster, String reason) {

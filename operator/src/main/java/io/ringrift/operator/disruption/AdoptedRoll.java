@@ -2,10 +2,8 @@ package io.ringrift.operator.disruption;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.Injection;
-import io.ringrift.operator.injection.LegacyPartition;
 import io.ringrift.operator.injection.RemovalConsent;
 import io.ringrift.operator.injection.RootAgent;
 import io.ringrift.operator.injection.StuckPods;
@@ -67,11 +65,7 @@ final class AdoptedRoll {
         boolean due = view.invited().isPresent()
                 && view.mountsExist()
                 && (applied ? withoutRoot.isPresent() : mayChangeTemplate());
-        return LegacyPartition.release(workload)
-                .filter(any -> raisedPartition().isEmpty())
-                .or(() -> due
-                        ? Optional.of(Injection.update(view.model(), withoutRoot.orElse(workload)))
-                        : Optional.empty());
+        return due ? Optional.of(Injection.update(view.model(), withoutRoot.orElse(workload))) : Optional.empty();
     }
 
     /** This waits for no majority: the owner's update replaces the pods anyway, or a missing one cannot return without it. */
@@ -81,22 +75,6 @@ final class AdoptedRoll {
                         || (!roll.paused()
                                 && root.isRefused(view.seen().missing().values())))
                 .map(RootAgent::withoutUser);
-    }
-
-    /** Warns of a partition from 0.5.0 that cannot be lowered yet. */
-    Optional<String> raisedPartition() {
-        SuspensionStatus suspension = view.status().suspension();
-        boolean needed = roll.kept().isEmpty()
-                ? held().anyMatch(pod -> hold(pod)
-                        .filter(hold -> hold.kind() == Kind.MAJORITY || hold.kind() == Kind.STATE_COPY)
-                        .isPresent())
-                : suspension.copies().size() < Math.max(2, suspension.voters());
-        return LegacyPartition.ownersValue(workload)
-                .filter(any -> needed)
-                .map(value -> "An earlier operator raised the partition of StatefulSet "
-                        + workload.getMetadata().getName()
-                        + ", which holds back its updates. It is lowered once the state can spare a voter. To lower it now and risk the state, run "
-                        + patchCommand("{\"rollingUpdate\":{\"partition\":" + value + "}}"));
     }
 
     private boolean mayChangeTemplate() {
@@ -164,7 +142,7 @@ final class AdoptedRoll {
                 ? " has the partition " + partition + ", which keeps " + pod.name() + " as it is"
                 : " replaces the pods by its own update strategy";
         return hold(pod)
-                .filter(any -> !applied || LegacyPartition.ownersValue(workload).isPresent())
+                .filter(any -> !applied)
                 .map(hold -> hold.equals(PodHolds.VOTERS_NOT_ASKED)
                         ? hold
                         : hold.kind()

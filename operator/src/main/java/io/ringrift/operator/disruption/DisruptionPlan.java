@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param step the roll's next step
  * @param settled no member is missing, so a drained pod that two budgets select may be deleted
  * @param injection the change to an adopted workload
- * @param warning what holds back the updates of an adopted workload
  * @param stuck the pods that block an adopted workload's rolling update
  * @param verdicts why each pod that should go is still there
  * @param recheck when to plan again if no event comes first
@@ -32,7 +31,6 @@ public record DisruptionPlan(
         boolean settled,
         Optional<AgentUpdate> update,
         Optional<Injection> injection,
-        Optional<String> warning,
         Optional<StuckPods> stuck,
         List<WorkProtection.Change> annotations,
         RollProgress progress,

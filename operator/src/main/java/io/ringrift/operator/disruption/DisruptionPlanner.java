@@ -119,7 +119,6 @@ public final class DisruptionPlanner {
                 RollPlanner.isSettled(roll, view.now()),
                 update,
                 injection,
-                adopted.flatMap(AdoptedRoll::raisedPartition),
                 adopted.flatMap(AdoptedRoll::stuck),
                 annotations,
                 progress(),

@@ -5,7 +5,6 @@ import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.injection.Injection;
-import io.ringrift.operator.injection.LegacyPartition;
 import io.ringrift.operator.injection.StuckPods;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Ordinals;
@@ -30,7 +29,7 @@ public final class RollShadow {
 
     /** Whether Kubernetes has yet to replace a pod. */
     static boolean isRolling(DisruptionView view, StatefulSet workload) {
-        int partition = LegacyPartition.ownersValue(workload).orElse(Injection.partition(workload));
+        int partition = Injection.partition(workload);
         return Injection.rolls(workload)
                 && workload.getStatus() != null
                 && view.pods().stream()

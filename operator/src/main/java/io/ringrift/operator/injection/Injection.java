@@ -32,7 +32,7 @@ public sealed interface Injection {
     /** The next write that removes that cluster's agent; empty if the workload does not have it. */
     static Optional<Injection> removal(String cluster, StatefulSet workload) {
         return ForeignWorkload.hasAgentOf(cluster, workload)
-                ? LegacyPartition.release(workload).or(() -> Optional.of(new AgentFields(workload).removal()))
+                ? Optional.of(new AgentFields(workload).removal())
                 : Optional.empty();
     }
 

@@ -48,7 +48,6 @@ class DisruptionPlanTest {
                 true,
                 Optional.empty(),
                 injects ? Optional.of(new Injection.Apply(new StatefulSet(), new StatefulSet())) : Optional.empty(),
-                Optional.empty(),
                 Optional.of(STUCK),
                 List.of(),
                 null,

@@ -43,7 +43,7 @@ public record DisruptionActor(
     public Result apply(ResourceID cluster, WorkSpec work, DisruptionPlan plan, Consumer<Transition> news) {
         var run = new Run(cluster, work, plan, news);
         plan.applyTo(run);
-        return new Result(run.progress, run.obstacle, run.stuck.or(plan::warning), run.recheck);
+        return new Result(run.progress, run.obstacle, run.stuck, run.recheck);
     }
 
     /** Makes the requests of one plan, and collects their outcomes. */
