@@ -42,8 +42,7 @@ final class BrokenLinkRun {
     public static void main(String[] arguments) throws Exception {
         boolean timed = List.of(arguments).contains("--timed");
         try (Namespaces networks = new Namespaces(5);
-                HistoryCluster cluster =
-                        new HistoryCluster(Path.of(arguments[0]), 5, networks, agent -> AgentProcess.jar())) {
+                HistoryCluster cluster = new HistoryCluster(Path.of(arguments[0]), 5, networks, Versions.current())) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
             BrokenLinkRun run = new BrokenLinkRun(networks, cluster);
             if (timed) {

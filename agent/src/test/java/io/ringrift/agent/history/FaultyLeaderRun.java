@@ -19,8 +19,7 @@ final class FaultyLeaderRun {
     public static void main(String[] arguments) {
         String fault = arguments[2];
         try (Namespaces networks = new Namespaces(3);
-                HistoryCluster cluster =
-                        new HistoryCluster(Path.of(arguments[0]), 3, networks, agent -> AgentProcess.jar())) {
+                HistoryCluster cluster = new HistoryCluster(Path.of(arguments[0]), 3, networks, Versions.current())) {
             cluster.stage(Integer.parseInt(arguments[1]));
             cluster.keepStageAtRestart();
             cluster.start();

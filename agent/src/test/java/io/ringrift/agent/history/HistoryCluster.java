@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -31,7 +29,7 @@ final class HistoryCluster implements AutoCloseable {
     private final List<AgentProcess> agents = new ArrayList<>();
     private final Map<AgentProcess, NodeClock> clocks = new LinkedHashMap<>();
     private final AtomicLong wipes = new AtomicLong();
-    private final Function<AgentProcess, Path> version;
+    private final Versions versions;
     private final Map<AgentProcess, Long> acknowledged = new LinkedHashMap<>();
     private final SlowDisks disks;
     private final MonotonicClocks monotonicClocks;
@@ -42,9 +40,9 @@ final class HistoryCluster implements AutoCloseable {
     private volatile Set<AgentProcess> leftBehind = Set.of();
     private volatile long metAt = System.nanoTime();
 
-    /** @param version the jar for each start that does not name one */
-    HistoryCluster(Path root, int size, Namespaces networks, Function<AgentProcess, Path> version) {
-        this.version = version;
+    /** @param versions the jars for each start that does not name one */
+    HistoryCluster(Path root, int size, Namespaces networks, Versions versions) {
+        this.versions = versions;
         this.disks = new SlowDisks(root);
         this.monotonicClocks = new MonotonicClocks(root);
         String peers = IntStream.range(0, size)
@@ -91,18 +89,8 @@ final class HistoryCluster implements AutoCloseable {
                 stage < 3 ? "bully" : stage == 3 ? "hybrid" : "raft");
     }
 
-    /** Draws a jar for each start. */
-    static Function<AgentProcess, Path> anyOf(List<Path> jars, SplittableRandom random) {
-        return _ -> {
-            synchronized (random) {
-                return jars.get(random.nextInt(jars.size()));
-            }
-        };
-    }
-
-    /** The first voter keeps the other version if there is one. */
     boolean isOfThisVersion() {
-        return version.apply(agents.getFirst()).equals(AgentProcess.jar());
+        return versions.areAllCurrent();
     }
 
     List<AgentProcess> agents() {
@@ -114,7 +102,7 @@ final class HistoryCluster implements AutoCloseable {
     }
 
     void start() {
-        agents.forEach(agent -> agent.use(version.apply(agent)).start());
+        agents.forEach(agent -> agent.use(versions.draw()).start());
     }
 
     /** Sets the clock of an agent's node, until {@link #restart} sets it right. */
@@ -133,7 +121,7 @@ final class HistoryCluster implements AutoCloseable {
 
     /** Starts an agent again, in any version. */
     void restartAny(AgentProcess agent) {
-        restart(agent.use(version.apply(agent)));
+        restart(agent.use(versions.draw()));
     }
 
     /** Starts an agent again, with a clock that is right: after all were down the first leader's counts. It is told the stage that is wanted now. */

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 
 /**
  * Clients of the replicated state while agents are killed, paused, cut off, restarted, robbed of their disks and sent through the stages; then says
@@ -163,8 +162,8 @@ final class HistoryRun {
     }
 
     /** Upgrades begin with the other version. */
-    private Function<AgentProcess, Path> versions(SplittableRandom random) {
-        return HistoryCluster.anyOf(rounds > 0 ? versions.subList(0, 1) : versions, random);
+    private Versions versions(SplittableRandom random) {
+        return new Versions(rounds > 0 ? versions.subList(0, 1) : versions, random);
     }
 
     private Runnable nemesis(HistoryCluster cluster, Namespaces networks, SplittableRandom random) {

@@ -74,7 +74,7 @@ final class ProgramHistory {
         Counts counts = new Counts();
         try (Namespaces networks = new Namespaces(AGENTS);
                 HistoryCluster cluster = new HistoryCluster(
-                        directory, AGENTS, networks, HistoryCluster.anyOf(jars, new SplittableRandom(~seed)));
+                        directory, AGENTS, networks, new Versions(jars, new SplittableRandom(~seed)));
                 Witness witness = new Witness(directory);
                 ProgramPods pods = new ProgramPods(cluster, networks, launcher, witness)) {
             PlannedChanges changes = new PlannedChanges(cluster, counts, pods::report);

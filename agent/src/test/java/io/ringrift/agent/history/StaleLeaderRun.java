@@ -33,8 +33,7 @@ final class StaleLeaderRun {
 
     public static void main(String[] arguments) throws Exception {
         try (Namespaces networks = new Namespaces(3);
-                HistoryCluster cluster =
-                        new HistoryCluster(Path.of(arguments[0]), 3, networks, agent -> AgentProcess.jar())) {
+                HistoryCluster cluster = new HistoryCluster(Path.of(arguments[0]), 3, networks, Versions.current())) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
             // The cut must be complete before the followers elect, also on a busy machine.
             cluster.agents().forEach(agent -> agent.configure(Map.of("RINGRIFT_RAFT_PROFILE", "patient")));
