@@ -55,7 +55,6 @@ class HistoryIT {
 
     /** One shape of each client, and one round of faults. */
     @Test
-    @Tag("long")
     void programsNeverOverlapAndOneAlwaysRuns() throws Exception {
         runPrograms(0, "--shapes", "python_to_thread,command_lead,java_executor,python_subprocess");
     }

@@ -91,7 +91,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void anUnusedLogWaitsForAPersonIfTheConfigurationNamesAState() {
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));
         loseDisks(2);
@@ -100,7 +99,6 @@ class DisksLostWhileOffIT {
     }
 
     @Test
-    @Tag("long")
     void tokensRiseInANewGroupAlthoughNoEpochIsSkipped() {
         long token = takeToken();
         keys.put(STATE_GROUP, raft(agents.getFirst()).getString("group"));

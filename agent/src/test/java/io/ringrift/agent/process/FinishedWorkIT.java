@@ -96,7 +96,6 @@ class FinishedWorkIT {
     }
 
     @Test
-    @Tag("long")
     void aQueueThatIsFirstUsedWhileAVoterIsAwayKeepsItsResultsAlsoThroughARecovery() throws IOException {
         try (AgentCluster cluster = cluster(3, AgentCluster.THREE_VOTERS)) {
             cluster.start().awaitVoters(List.of("n-0", "n-1", "n-2"));

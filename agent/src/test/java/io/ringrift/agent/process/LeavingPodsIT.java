@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pods without volumes that are deleted one after the other. */
-@Tag("long")
 @Tag("root")
 class LeavingPodsIT {
     @TempDir

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,7 +64,6 @@ class LostStateIT {
 
     /** As pods without volumes do whose work ends at different times: the last one tells the first that return of its group. */
     @Test
-    @Tag("long")
     void whereTheDisksGoOneAfterTheOtherTheyGoOnToo() {
         with(cluster -> {
             cluster.awaitRaft(cluster.agents());

@@ -94,7 +94,6 @@ class ScheduledBackupIT {
         }
     }
 
-    @Tag("long")
     @Test
     @Tag("root")
     void aFullClaimIsReportedAndLosesNoOlderBackup() throws Exception {
