@@ -7,6 +7,17 @@ import static io.ringrift.operator.observation.Reports.pod;
 import static io.ringrift.operator.observation.Reports.refusing;
 import static io.ringrift.operator.observation.Reports.three;
 import static io.ringrift.operator.observation.Reports.withRaft;
+import static io.ringrift.operator.status.Statuses.LATER;
+import static io.ringrift.operator.status.Statuses.NOW;
+import static io.ringrift.operator.status.Statuses.VOTERS;
+import static io.ringrift.operator.status.Statuses.cluster;
+import static io.ringrift.operator.status.Statuses.condition;
+import static io.ringrift.operator.status.Statuses.decision;
+import static io.ringrift.operator.status.Statuses.facts;
+import static io.ringrift.operator.status.Statuses.report;
+import static io.ringrift.operator.status.Statuses.rest;
+import static io.ringrift.operator.status.Statuses.setting;
+import static io.ringrift.operator.status.Statuses.waiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -35,9 +46,6 @@ import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.RolloutRecord;
-import io.ringrift.operator.rollout.RolloutState;
-import io.ringrift.operator.rollout.Setting;
-import io.ringrift.operator.rollout.soak.SoakLedger;
 import io.ringrift.operator.workload.PodTemplate;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,15 +53,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
-    private static final List<String> VOTERS = List.of("demo-0", "demo-1", "demo-2");
-    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Instant LATER = NOW.plusSeconds(600);
     private static final ClusterObservation NONE = three();
 
     @Test
@@ -69,43 +73,6 @@ class StatusReportTest {
             assertThat(entry.stage()).isZero();
             assertThat(entry.result()).isEqualTo("Succeeded");
         });
-    }
-
-    @Test
-    void inAMeshCallersAndAnUnheardOperatorAreToldWhatToSet() {
-        var injected =
-                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", "9000,4321");
-        RingRiftClusterStatus status = report(cluster("{stage: 0, ports: {http: 9000}}", null), unheard(injected), NOW);
-        String setting = "add 9000 to the annotation traffic.sidecar.istio.io/excludeOutboundPorts";
-        assertThat(condition(status, "MeshBypassed").getMessage()).contains(setting);
-        assertThat(condition(status, "Degraded").getMessage())
-                .contains("TLS failed", setting + " in the chart's podAnnotations");
-    }
-
-    @Test
-    void noMeshIsMentionedWithoutAProxyOrIfTheProxyTakesTheAgentsPort() {
-        for (var annotations : List.of(
-                Map.of("traffic.sidecar.istio.io/excludeInboundPorts", "9000,4321"),
-                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", "5432,19000"),
-                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", ""))) {
-            assertThat(report(cluster("{stage: 0, ports: {http: 9000}}", null), unheard(annotations), NOW)
-                            .conditions())
-                    .noneMatch(condition -> condition.getMessage().contains("mesh"));
-        }
-    }
-
-    private static ClusterObservation unheard(Map<String, String> annotations) {
-        var pod = new PodBuilder()
-                .withNewMetadata()
-                .withName("demo-0")
-                .withCreationTimestamp(NOW.toString())
-                .withAnnotations(annotations)
-                .endMetadata()
-                .build();
-        return new ClusterObservation(
-                VOTERS,
-                Map.of("demo-0", PodObservation.of(pod).withReady(true)),
-                Map.of("demo-0", new AgentReply.Silent("TLS failed")));
     }
 
     @Test
@@ -774,75 +741,6 @@ class StatusReportTest {
     }
 
     @Test
-    void agentsThatHearNoOtherPointToDnsAndNetworkPolicies() {
-        AgentReport first = Reports.of("demo-0", 1, null, 0, Map.of("demo-1", "FAILED"));
-        var alone = Reports.three(first, Reports.of("demo-1", 1, null, 0, Map.of()));
-        var heard = Reports.three(first, Reports.of("demo-1", 1, null, 0, Map.of("demo-0", "ALIVE")));
-
-        assertThat(condition(report(cluster("{stage: 0, ports: {swim: 7000}}", null), alone, NOW), "Ready")
-                        .getMessage())
-                .contains("No agent can reach another", "DNS", "NetworkPolicy", "UDP 7000");
-        assertThat(condition(report(cluster("{stage: 0}", null), heard, NOW), "Ready")
-                        .getMessage())
-                .doesNotContain("No agent can reach another");
-    }
-
-    @Test
-    void agentsThatStayUnreadyAndUnheardPointToAPolicy() {
-        PodObservation unready = waiting("""
-                spec: {nodeName: node}
-                status: {initContainerStatuses: [{name: ringrift-agent, ready: false, state: {running: {startedAt: '%s'}}}]}
-                """.formatted(NOW));
-        Map<String, PodObservation> pods = Map.of("demo-0", unready, "demo-1", unready);
-        var unheard = new ClusterObservation(VOTERS, pods, Map.of());
-        var joined = new ClusterObservation(
-                VOTERS, pods, Map.of("demo-0", new AgentReply.Reported(healthy("demo-0", 1, null, 0))));
-        var first = new ClusterObservation(VOTERS, Map.of("demo-0", unready), Map.of());
-        RingRiftCluster cluster = cluster("{stage: 0}", null);
-
-        assertThat(condition(report(cluster, unheard, LATER), "Degraded").getMessage())
-                .contains("NetworkPolicy", "likely cause", "TCP 8770 and 4321 and UDP 7947");
-        assertThat(List.of(
-                        report(cluster, unheard, NOW.plusSeconds(20)),
-                        report(cluster, joined, LATER),
-                        report(cluster, first, LATER)))
-                .noneMatch(status -> condition(status, "Degraded").getMessage().contains("NetworkPolicy"));
-    }
-
-    @Test
-    void oneVoterThatHearsNoOtherPointsToDnsInsteadOfRaftsPort() {
-        List<AgentReport> voters = Reports.blocked("0>2", "1>2").reports();
-        var seen = three(voters.get(0), voters.get(1), voters.get(2).withView(Map.of("demo-2", "ALIVE")));
-
-        RingRiftClusterStatus first = report(cluster("{stage: 4}", null), seen, NOW, rest(4, 1));
-        RingRiftClusterStatus later = report(cluster("{stage: 4}", first), seen, NOW.plusSeconds(60), rest(4, 1));
-
-        assertThat(condition(first, "VotersRunning").getMessage())
-                .isEqualTo("Waiting for Raft to connect from demo-0 to demo-2, from demo-1 to demo-2.");
-        assertThat(condition(later, "Degraded").getReason()).isEqualTo("VotersNotRunning");
-        assertThat(condition(later, "Degraded").getMessage())
-                .startsWith("demo-2 cannot reach any other agent. If this persists, check DNS")
-                .doesNotContain("4321", "Open");
-    }
-
-    @Test
-    void anAgentThatHasJustStartedInAnOldPodDoesNotPointToDns() {
-        List<AgentReport> voters = Reports.blocked("0>2", "1>2").reports();
-        var alone = three(voters.get(0), voters.get(1), voters.get(2).withView(Map.of("demo-2", "ALIVE")));
-        Map<String, PodObservation> pods = new HashMap<>(alone.pods());
-        pods.compute("demo-2", (_, pod) -> pod.withReady(false).withUnreadyAgentStart(Optional.of(LATER)));
-        var seen = new ClusterObservation(VOTERS, pods, alone.replies());
-        RingRiftCluster cluster = cluster("{stage: 4}", null);
-
-        assertThat(condition(report(cluster, seen, LATER.plusSeconds(2), rest(4, 1)), "Ready")
-                        .getMessage())
-                .doesNotContain("DNS");
-        assertThat(condition(report(cluster, seen, LATER.plusSeconds(20), rest(4, 1)), "Ready")
-                        .getMessage())
-                .contains("check DNS");
-    }
-
-    @Test
     void anInitContainerThatDoesNotEndIsNamed() {
         PodObservation pod = waiting("""
                 status:
@@ -855,11 +753,6 @@ class StatusReportTest {
         assertThat(condition(report(cluster("{stage: 0}", null), seen, NOW), "Ready")
                         .getMessage())
                 .contains("demo-0: containers with incomplete status: [fetch]");
-    }
-
-    private static PodObservation waiting(String yaml) {
-        return PodObservation.of(
-                Serialization.unmarshal("metadata: {name: p, creationTimestamp: '" + NOW + "'}\n" + yaml, Pod.class));
     }
 
     @Test
@@ -978,91 +871,5 @@ class StatusReportTest {
                 healthy("demo-0", 1, "demo-2", 4),
                 healthy("demo-1", 1, "demo-2", 4),
                 healthy("demo-2", 1, "demo-2", 4));
-    }
-
-    private static RingRiftClusterStatus report(RingRiftCluster cluster, ClusterObservation seen, Instant now) {
-        return report(cluster, seen, now, rest(0, 1));
-    }
-
-    private static RingRiftClusterStatus report(
-            RingRiftCluster cluster, ClusterObservation seen, Instant now, Decision rest) {
-        return StatusReport.of(new Facts(
-                cluster,
-                seen,
-                rest,
-                RolloutRecord.write(rest, null, NOW),
-                "agent:1",
-                List.of(),
-                List.of(),
-                RollProgress.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                now));
-    }
-
-    private static Facts facts(RingRiftCluster cluster, ClusterObservation seen, Decision decision) {
-        return new Facts(
-                cluster,
-                seen,
-                decision,
-                RolloutRecord.write(decision, null, NOW),
-                "agent:1",
-                List.of(),
-                List.of(),
-                RollProgress.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                NOW);
-    }
-
-    /** Nothing is under way. */
-    private static Decision rest(int stage, long generation) {
-        return decision(
-                stage,
-                new Assignment(setting(stage), generation, Set.of(), setting(stage), generation),
-                Phase.STABLE,
-                "");
-    }
-
-    private static Setting setting(int stage) {
-        return new Setting(stage, false, VOTERS);
-    }
-
-    private static Decision decision(int stage, Assignment assignment, Phase phase, String message) {
-        RolloutState state = new RolloutState(
-                stage,
-                stage,
-                assignment.nextGeneration(),
-                "d",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                VOTERS,
-                Optional.empty(),
-                Map.of(),
-                SoakLedger.EMPTY,
-                false);
-        return new Decision(state, assignment, phase, 3, message, List.of(), List.of(), false, Optional.empty(), false);
-    }
-
-    private static RingRiftCluster cluster(String spec, RingRiftClusterStatus status) {
-        RingRiftCluster cluster = Serialization.unmarshal(
-                "apiVersion: ringrift.io/v1alpha1\nkind: RingRiftCluster\nmetadata: {name: demo, namespace: n, generation: 3}\nspec: "
-                        + spec,
-                RingRiftCluster.class);
-        cluster.setStatus(status);
-        return cluster;
-    }
-
-    private static Condition condition(RingRiftClusterStatus status, String type) {
-        return status.conditions().stream()
-                .filter(condition -> condition.getType().equals(type))
-                .findFirst()
-                .orElseThrow();
     }
 }
