@@ -78,7 +78,7 @@ final class ProgramHistory {
                 Witness witness = new Witness(directory);
                 ProgramPods pods = new ProgramPods(cluster, networks, launcher, witness)) {
             PlannedChanges changes = new PlannedChanges(cluster, counts, pods::report);
-            new ProgramSchedule(cluster, networks, pods, new SplittableRandom(seed), counts, changes, jars.size() == 1)
+            new ProgramSchedule(cluster, networks, pods, new SplittableRandom(seed), counts, changes)
                     .run(shapes, length);
             System.out.println(counts.toString().lines().toList().getLast());
             return report(witness, pods.violations());

@@ -28,19 +28,15 @@ final class ProgramSchedule {
     private final SplittableRandom random;
     private final Counts counts;
     private final PlannedChanges changes;
-    private final boolean allFollowPrograms;
     private int programFaults;
 
-    /** @param allFollowPrograms no agent is of a release that leaves its programs to the operator */
     ProgramSchedule(
             HistoryCluster cluster,
             Namespaces networks,
             ProgramPods pods,
             SplittableRandom random,
             Counts counts,
-            PlannedChanges changes,
-            boolean allFollowPrograms) {
-        this.allFollowPrograms = allFollowPrograms;
+            PlannedChanges changes) {
         this.cluster = cluster;
         this.networks = networks;
         this.pods = pods;
@@ -163,7 +159,7 @@ final class ProgramSchedule {
         }
         await(() -> !workingNode(Guard.LEAD).equals(node));
         // After failures in every candidate, the leader rightly stays.
-        if (allFollowPrograms && workingNode(Guard.LEAD).equals(node) && (kind < 2 || programFaults == 3)) {
+        if (cluster.isOfThisVersion() && workingNode(Guard.LEAD).equals(node) && (kind < 2 || programFaults == 3)) {
             pods.report("the code of %s on %s has not moved at %s".formatted(shape, node, pods.elapsed()));
         }
         if (kind == 1) {

@@ -107,10 +107,10 @@ final class AdoptedRoll {
                 .filter(pod -> hold(pod).isPresent());
     }
 
-    private String patchCommand(String strategy) {
+    private String onDeleteCommand() {
         return "`kubectl patch statefulset -n " + view.model().namespace() + " "
-                + workload.getMetadata().getName() + " -p '{\"spec\":{\"updateStrategy\":" + strategy
-                + "}}' --field-manager=on-call`"
+                + workload.getMetadata().getName() + " -p '{\"spec\":{\"updateStrategy\":"
+                + "{\"type\":\"OnDelete\",\"rollingUpdate\":null}}}' --field-manager=on-call`"
                 + " (if its manifest sets updateStrategy, change that too)";
     }
 
@@ -141,14 +141,13 @@ final class AdoptedRoll {
         String how = roll.members().indexOf(pod.name()) < partition
                 ? " has the partition " + partition + ", which keeps " + pod.name() + " as it is"
                 : " replaces the pods by its own update strategy";
-        return hold(pod)
-                .filter(any -> !applied)
-                .map(hold -> hold.equals(PodHolds.VOTERS_NOT_ASKED)
+        Optional<PodHold> waits = applied ? Optional.empty() : hold(pod);
+        return waits.map(hold -> hold.equals(PodHolds.VOTERS_NOT_ASKED)
                         ? hold
                         : hold.kind()
                                 .because("the update of " + name + " waits: " + hold.reason()
                                         + ". To replace the pods yourself, run "
-                                        + patchCommand("{\"type\":\"OnDelete\",\"rollingUpdate\":null}")))
+                                        + onDeleteCommand()))
                 .or(() -> Optional.of(Kind.OWNER.because(name + how)));
     }
 
