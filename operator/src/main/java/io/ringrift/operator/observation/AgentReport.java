@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What one agent says of itself and of the others: of its {@code GET /status} the part that matters to the operator. Two
@@ -73,12 +72,11 @@ public record AgentReport(
                 .build()));
     }
 
-    /** Its fallbacks, and the faults that the cluster works around. Those of pool members hold no gate. */
-    public List<String> workarounds() {
-        Stream<String> ofMembers = faults.stream()
+    /** The faults that the cluster works around. Those of pool members hold no gate. */
+    public List<Fault> gatingFaults() {
+        return faults.stream()
                 .filter(fault -> fault.holdsGates() && view.containsKey(fault.member()))
-                .map(Fault::message);
-        return Stream.concat(fallbacks.stream(), ofMembers).toList();
+                .toList();
     }
 
     /** Its Raft peer's links, with what the membership adds to that evidence. */

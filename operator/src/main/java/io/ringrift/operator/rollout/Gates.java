@@ -18,8 +18,10 @@ final class Gates {
     private final Assignment assignment;
     private final RolloutRequest spec;
     private final Map<String, NodeReport> reports;
+    private final boolean changesVoters;
 
-    Gates(Assignment assignment, RolloutRequest spec, Collection<NodeReport> reports) {
+    Gates(Assignment assignment, RolloutRequest spec, Collection<NodeReport> reports, boolean changesVoters) {
+        this.changesVoters = changesVoters;
         this.assignment = assignment;
         this.spec = spec;
         Set<String> members = Set.copyOf(spec.nodes());
@@ -129,7 +131,13 @@ final class Gates {
 
     private Gate noFallback() {
         var active = new SharedProblems();
-        reports.forEach((node, report) -> report.fallbacks().forEach(reason -> active.add(node, reason)));
+        reports.forEach((node, report) -> {
+            report.fallbacks().forEach(reason -> active.add(node, reason));
+            // A faulty voter must not hold up its own replacement.
+            report.faults().stream()
+                    .filter(fault -> !changesVoters || spec.voters().contains(fault.member()))
+                    .forEach(fault -> active.add(node, fault.message()));
+        });
         return active.gate(Name.NO_FALLBACK, Verdict.FAIL);
     }
 

@@ -1,6 +1,7 @@
 package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.observation.RaftLinks;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param refusedGeneration of the configuration that it refused; empty where it refused none or one without a number
  * @param modes that it runs; empty where it reports none that are known
  * @param fallbacks the protocols whose fallback is active though the mode wanted better, with the reason
+ * @param faults of any member, as far as they can hold a gate
  * @param viewHash equal on two nodes that hold the same members in the same states
  * @param notAlive the members that it holds to be SUSPECTED or FAILED
  * @param raft its Raft peer; empty while Raft is off
@@ -26,6 +28,7 @@ public record NodeReport(
         OptionalLong refusedGeneration,
         Optional<Modes> modes,
         List<String> fallbacks,
+        List<Fault> faults,
         String viewHash,
         Optional<String> leader,
         long epoch,

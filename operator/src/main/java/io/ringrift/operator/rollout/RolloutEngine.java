@@ -602,7 +602,7 @@ public final class RolloutEngine {
 
     /** Raft in the shadow decides nothing, so only a change of its voters depends on it. */
     private Answers ask(Assignment assignment, boolean changesVoters) {
-        Gates gates = new Gates(assignment, spec, reports);
+        Gates gates = new Gates(assignment, spec, reports, changesVoters);
         boolean needsRaft =
                 changesVoters || spec.ladder().get(assignment.base().stage()).raftDecides();
         return new Answers(needsRaft ? gates.ask() : gates.askWithoutRaft(), gates.reached());

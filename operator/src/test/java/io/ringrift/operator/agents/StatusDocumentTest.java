@@ -7,6 +7,7 @@ import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.DataDirectory;
+import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.observation.LeadProgram;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
@@ -33,7 +34,7 @@ class StatusDocumentTest {
                 """).report();
 
         assertThat(report.faults()).hasSize(3);
-        assertThat(report.workarounds()).containsExactly("Slow.");
+        assertThat(report.gatingFaults()).map(Fault::message).containsExactly("Slow.");
     }
 
     @ParameterizedTest
@@ -189,7 +190,7 @@ class StatusDocumentTest {
 
         assertThat(report.stoppedCode()).contains("Stopped.");
         assertThat(report.faults()).singleElement().hasFieldOrPropertyWithValue("kind", "slow-disk");
-        assertThat(report.workarounds()).containsExactly("Slow.");
+        assertThat(report.gatingFaults()).map(Fault::message).containsExactly("Slow.");
     }
 
     @Test

@@ -180,6 +180,7 @@ class GatesTest {
                     OptionalLong.empty(),
                     Optional.of(modes),
                     List.of(),
+                    List.of(),
                     "same",
                     Optional.of("a"),
                     5,
@@ -211,7 +212,7 @@ class GatesTest {
                 false,
                 List.of(),
                 Optional.empty());
-        return new Gates(Assignment.everybody(setting, 7), spec, reports).ask();
+        return new Gates(Assignment.everybody(setting, 7), spec, reports, false).ask();
     }
 
     private static UnaryOperator<NodeReport> of(
@@ -224,6 +225,7 @@ class GatesTest {
                         OptionalLong.of(refusedGeneration),
                         report.modes(),
                         report.fallbacks(),
+                        report.faults(),
                         report.viewHash(),
                         report.leader(),
                         report.epoch(),
@@ -241,6 +243,7 @@ class GatesTest {
                         OptionalLong.empty(),
                         modes,
                         report.fallbacks(),
+                        report.faults(),
                         report.viewHash(),
                         report.leader(),
                         report.epoch(),
@@ -258,6 +261,7 @@ class GatesTest {
                         OptionalLong.empty(),
                         report.modes(),
                         report.fallbacks(),
+                        report.faults(),
                         report.viewHash(),
                         leader,
                         epoch,
@@ -275,6 +279,7 @@ class GatesTest {
                         OptionalLong.empty(),
                         report.modes(),
                         report.fallbacks(),
+                        report.faults(),
                         report.viewHash(),
                         report.leader(),
                         report.epoch(),

@@ -7,6 +7,7 @@ import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Duration;
@@ -650,6 +651,30 @@ class RolloutEngineTest {
         assertThat(script.story).contains("VotersChanging", "VotersChanged");
         assertThat(script.last.state().voters()).isEqualTo(script.voters);
         assertThat(script.last.state().stage()).isEqualTo(3);
+    }
+
+    @Test
+    void aVoterWithASlowDiskCanBeReplaced() {
+        script.settleAt(4);
+        script.agents.faults = List.of(new Fault("slow-disk", "n-0", "The disk of n-0 is slow."));
+        script.voters = List.of("n-1", "n-2", "n-3");
+
+        script.untilMessage("voters n-1, n-2, n-3, commit");
+        script.untilMessage("The disk of n-0 is slow");
+
+        assertThat(script.story).contains("VotersChanged").doesNotContain("RollbackStarted");
+        assertThat(script.agents.group()).containsExactlyInAnyOrder("n-1", "n-2", "n-3");
+    }
+
+    @Test
+    void aNewVoterWithASlowDiskLeavesTheOldOnes() {
+        script.settleAt(4);
+        script.agents.faults = List.of(new Fault("slow-disk", "n-3", "The disk of n-3 is slow."));
+        script.voters = List.of("n-1", "n-2", "n-3");
+
+        script.until(Phase.ROLLING_BACK);
+
+        assertThat(script.last.message()).contains("The disk of n-3 is slow", "NoFallback");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.observation.Fault;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class SimulatedAgents {
     final Map<String, Long> behind = new TreeMap<>();
     final Set<String> dataLost = new TreeSet<>();
     OptionalLong refusedGeneration = OptionalLong.empty();
+    List<Fault> faults = List.of();
     Set<String> silent = Set.of();
     long epoch = 7;
     List<Modes> ladder = LADDER;
@@ -90,6 +92,7 @@ final class SimulatedAgents {
                 refusedGeneration,
                 modes,
                 fallbacks.containsKey(node) ? List.of(fallbacks.get(node)) : List.of(),
+                faults,
                 views.getOrDefault(node, "same"),
                 Optional.of("n-0"),
                 epoch,
