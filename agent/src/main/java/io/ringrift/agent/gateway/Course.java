@@ -45,7 +45,7 @@ public sealed interface Course {
         Optional<String> other = leader(view).filter(nodeId -> !nodeId.equals(view.nodeId()));
         return other.flatMap(nodeId -> address(view, nodeId))
                 .<Course>map(There::new)
-                .orElseGet(() -> new Nowhere(view.raft().message().orElse("no active leader is known")));
+                .orElseGet(() -> new Nowhere(view.raft().message().orElse("no active leader is known.")));
     }
 
     /**

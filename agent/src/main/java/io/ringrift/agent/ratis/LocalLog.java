@@ -115,6 +115,11 @@ public final class LocalLog implements StateLog {
         return status == LeaderGate.Status.LAPSED || status == LeaderGate.Status.LOADING;
     }
 
+    /** Whether this node has taken office as Raft's leader, whatever its lease is at this moment. */
+    public boolean hasEpoch() {
+        return gate.epoch().isPresent();
+    }
+
     private LeaderGate.Status status() {
         return peer.get().map(gate::status).orElse(LeaderGate.Status.NOT_LEADER);
     }

@@ -78,7 +78,7 @@ class CourseTest {
     @Test
     void aLeaderWithoutAnAddressCannotBeAsked() {
         assertThat(Course.of(view(ConsensusMode.RAFT, raft(true, Optional.of("stranger"))), false))
-                .isEqualTo(new Course.Nowhere("no active leader is known"));
+                .isEqualTo(new Course.Nowhere("no active leader is known."));
     }
 
     private static Leadership led(String by, Leadership.Source source) {

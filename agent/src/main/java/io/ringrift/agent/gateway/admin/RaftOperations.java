@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -98,8 +99,10 @@ public final class RaftOperations implements RaftApi {
 
     @Override
     public Future<JsonObject> transfer(Optional<String> to, boolean handed) {
+        // A handover needs no lease, and on a busy machine the lease lapses between any two steps.
         return atLeader(
                 handed,
+                log::hasEpoch,
                 () -> here(log.handOver(to, successor())).map(leader -> new JsonObject().put("leader", leader)),
                 leader -> document(
                         leader, new JsonObject().put("operation", "transfer").put("to", to.orElse(null))));
@@ -201,7 +204,12 @@ public final class RaftOperations implements RaftApi {
     }
 
     private <T> Future<T> atLeader(boolean handed, Supplier<Future<T>> local, Function<Address, Future<T>> there) {
-        Supplier<Future<T>> attempt = () -> attempt(handed, local, there);
+        return atLeader(handed, log::mayAct, local, there);
+    }
+
+    private <T> Future<T> atLeader(
+            boolean handed, BooleanSupplier leads, Supplier<Future<T>> local, Function<Address, Future<T>> there) {
+        Supplier<Future<T>> attempt = () -> attempt(handed, leads.getAsBoolean(), local, there);
         // Whoever handed it over tries again, and may find another leader.
         return handed
                 ? attempt.get()
@@ -212,8 +220,9 @@ public final class RaftOperations implements RaftApi {
                         attempt);
     }
 
-    private <T> Future<T> attempt(boolean handed, Supplier<Future<T>> local, Function<Address, Future<T>> there) {
-        return switch (Course.of(view.get(), log.mayAct())) {
+    private <T> Future<T> attempt(
+            boolean handed, boolean leads, Supplier<Future<T>> local, Function<Address, Future<T>> there) {
+        return switch (Course.of(view.get(), leads)) {
             case Course.Here() -> local.get();
             case Course.There(Address to) ->
                 handed ? Future.failedFuture(noQuorum("this node does not lead.")) : there.apply(to);
