@@ -61,10 +61,9 @@ def pair(tmp_path: Path, programs: Programs) -> Iterator[Pods]:
         yield Pods(running, programs)
 
 
-@pytest.fixture
-def trio(tmp_path: Path, programs: Programs) -> Iterator[Pods]:
-    """Under Raft, a handover is an election, which the same agent can win again on a busy machine."""
-    with Cluster(tmp_path, 3, stage=0).running() as running:
+@pytest.fixture(params=[0, 4], ids=["Bully", "Raft"])
+def trio(request: pytest.FixtureRequest, tmp_path: Path, programs: Programs) -> Iterator[Pods]:
+    with Cluster(tmp_path, 3, stage=request.param).running() as running:
         yield Pods(running, programs)
 
 

@@ -52,9 +52,7 @@ class LeadIT {
         handOverTwice(new AgentCluster(root, 2, Map.of()));
     }
 
-    /** On a busy machine, a successor that has just started can lose its election to the old leader. */
     @Test
-    @Tag("long")
     void underRaftToo() throws Exception {
         handOverTwice(new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS));
     }

@@ -10,6 +10,7 @@ import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import io.ringrift.agent.raft.failover.SuccessorPriority;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.leader.VoterRpc;
@@ -107,6 +108,7 @@ final class LoneFollower implements AutoCloseable {
                 new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT)),
                 new ElectionBackoff(RaftTimes.of(RaftProfile.DEFAULT), Slowdown.NONE),
                 new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
+                new SuccessorPriority(),
                 new FormerLeases(RaftTimes.of(RaftProfile.DEFAULT), System.nanoTime()),
                 new HealthMonitor(
                         PeerId.parse(self).orElseThrow(),

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.network.MessageFilter;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
@@ -38,6 +39,8 @@ public final class RealPeers implements AutoCloseable {
 
     private final Path root;
     private final Function<PeerId, LongSupplier> clocks;
+    private final RaftProfile profile;
+    private final MessageFilter filter;
     final Map<PeerId, Address> addresses = new HashMap<>();
     final Map<PeerId, RaftServer.Division> divisions = new HashMap<>();
     volatile Slowdown slowdown = Slowdown.NONE;
@@ -45,7 +48,19 @@ public final class RealPeers implements AutoCloseable {
 
     /** @param clocks the wall clock of each */
     public RealPeers(Path root, Function<PeerId, LongSupplier> clocks) throws IOException {
+        // Tests share their cores with others: no leader is taken away because it had to wait for one.
+        this(root, clocks, RaftProfile.THROTTLED, MessageFilter.NONE);
+    }
+
+    RealPeers(Path root, RaftProfile profile, MessageFilter filter) throws IOException {
+        this(root, voter -> System::currentTimeMillis, profile, filter);
+    }
+
+    private RealPeers(Path root, Function<PeerId, LongSupplier> clocks, RaftProfile profile, MessageFilter filter)
+            throws IOException {
         this.root = root;
+        this.profile = profile;
+        this.filter = filter;
         this.clocks = clocks;
         List<Integer> ports = FreePorts.take(VOTERS.size());
         VOTERS.forEach(voter -> addresses.put(voter, new Address("127.0.0.1", ports.get(VOTERS.indexOf(voter)))));
@@ -69,7 +84,7 @@ public final class RealPeers implements AutoCloseable {
                         directory(voter),
                         "127.0.0.1",
                         addresses.get(voter).port(),
-                        Sockets.plain(),
+                        Sockets.plain().filteredBy(filter),
                         new EntryClock(clocks.apply(voter), System::nanoTime),
                         cpuTime -> slowdown.timeFor(cpuTime),
                         new PeerHooks() {
@@ -83,9 +98,8 @@ public final class RealPeers implements AutoCloseable {
                 why -> {});
     }
 
-    private static PeerPlan plan(PeerId voter, PeerPlan.Way way) {
-        // Tests share their cores with others: no leader is taken away because it had to wait for one.
-        return new PeerPlan(voter, 1, VOTERS, way, RaftProfile.THROTTLED);
+    private PeerPlan plan(PeerId voter, PeerPlan.Way way) {
+        return new PeerPlan(voter, 1, VOTERS, way, profile);
     }
 
     public PeerId awaitLeader() {

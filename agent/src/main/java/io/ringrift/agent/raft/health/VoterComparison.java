@@ -98,6 +98,11 @@ public final class VoterComparison {
         return backoff.backsOff(now);
     }
 
+    /** Whether a majority has found this leader's links lossy, as of the last {@link #assess}. */
+    public synchronized boolean losesPackets(Duration now) {
+        return voter(self).lossy.hasLasted(LOSSY_FOR, now);
+    }
+
     /** Another voter hands leadership to this one. */
     public synchronized void askedToLead(Duration now) {
         backoff.askedToLead(now);
@@ -154,7 +159,7 @@ public final class VoterComparison {
     }
 
     private List<String> successors(List<PeerId> voters, Map<PeerId, VoterHealth> reports, Duration now) {
-        boolean lossy = voter(self).lossy.hasLasted(LOSSY_FOR, now);
+        boolean lossy = losesPackets(now);
         List<PeerId> better = reports.keySet().stream()
                 .filter(this::isWell)
                 .filter(id -> lossy

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,6 +34,7 @@ public final class HealthMonitor {
     private final VoterComparison comparison;
     private final DiskProbe disk;
     private final AtomicBoolean probing = new AtomicBoolean();
+    private final AtomicInteger lossyHandovers = new AtomicInteger();
     private volatile List<PeerId> voters = List.of();
     private volatile Duration probeUntil = Duration.ZERO;
     private volatile int lossyVoters;
@@ -97,6 +100,19 @@ public final class HealthMonitor {
 
     public boolean wantsProbes() {
         return comparison.wantsProbes(now()) && !isOverloaded();
+    }
+
+    /** This leader has begun a handover, which ends with that stage. */
+    public void handsOverUntil(CompletionStage<?> end) {
+        if (comparison.losesPackets(now())) {
+            lossyHandovers.incrementAndGet();
+            var _ = end.whenComplete((done, failure) -> lossyHandovers.decrementAndGet());
+        }
+    }
+
+    /** Whether a handover is under way whose request to the successor may be lost. */
+    public boolean handsOverWithLoss() {
+        return lossyHandovers.get() > 0;
     }
 
     public void askedToLead() {

@@ -1,15 +1,16 @@
 package io.ringrift.agent.ratis.settings;
 
-import io.ringrift.agent.raft.failover.ElectionBackoff;
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Gives Ratis election timeouts that follow an {@link ElectionBackoff}. They decide when a follower runs for election,
+ * Gives Ratis election timeouts that change while it runs. They decide when a follower runs for election,
  * how long a candidate waits for votes, and when a leader steps down. Ratis reads its settings only once and has no way
  * to change them, so this changes two private fields. Thread-safe.
  */
@@ -18,17 +19,21 @@ public final class VariableTimeouts implements DivisionProperties {
     private static final ThreadLocal<TimeDuration> LAST_MIN = new ThreadLocal<>();
 
     private final DivisionProperties fixed;
-    private final ElectionBackoff backoff;
+    private final LongFunction<Duration> shortest;
 
-    private VariableTimeouts(DivisionProperties fixed, ElectionBackoff backoff) {
+    private VariableTimeouts(DivisionProperties fixed, LongFunction<Duration> shortest) {
         this.fixed = fixed;
-        this.backoff = backoff;
+        this.shortest = shortest;
     }
 
-    /** Call this before the server starts. */
-    public static void install(RaftServer.Division division, ElectionBackoff backoff) {
+    /**
+     * Call this before the server starts.
+     *
+     * @param shortest the shortest election timeout at a time of {@link System#nanoTime}
+     */
+    public static void install(RaftServer.Division division, LongFunction<Duration> shortest) {
         try {
-            field(division, "divisionProperties").set(division, new VariableTimeouts(division.properties(), backoff));
+            field(division, "divisionProperties").set(division, new VariableTimeouts(division.properties(), shortest));
             // The first election would have fixed timeouts of its own.
             ((AtomicBoolean) field(division, "firstElectionSinceStartup").get(division)).set(false);
         } catch (ReflectiveOperationException otherVersion) {
@@ -68,6 +73,6 @@ public final class VariableTimeouts implements DivisionProperties {
     }
 
     private TimeDuration current() {
-        return TimeDuration.valueOf(backoff.timeout(System.nanoTime()).toMillis(), TimeUnit.MILLISECONDS);
+        return TimeDuration.valueOf(shortest.apply(System.nanoTime()).toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -4,6 +4,7 @@ import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import io.ringrift.agent.raft.failover.SuccessorPriority;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import java.net.InetSocketAddress;
 
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
  * @param lateness how late they are heard
  * @param backoff learns how elections go, and says how long they may take
  * @param tieBreak decides between candidates whose pre-votes cross
+ * @param priority lets the successor of a handover win
  * @param leases learns of each contact with a leader, and of each vote
  * @param health learns how the voters' disks and links do
  */
@@ -29,5 +31,6 @@ public record WireSettings(
         AdaptiveElectionTimeout lateness,
         ElectionBackoff backoff,
         PreVoteTieBreak tieBreak,
+        SuccessorPriority priority,
         FormerLeases leases,
         HealthMonitor health) {}
