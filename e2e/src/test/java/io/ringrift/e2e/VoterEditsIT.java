@@ -32,8 +32,8 @@ class VoterEditsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int EDITS = 6;
 
-    /** A walk mostly waits, so several share the machine. */
-    private static final int WALKS_AT_ONCE = 3;
+    /** A walk's restarts keep a core busy, and the operator rolls a change back if a wanted voter starves. */
+    private static final int WALKS_AT_ONCE = Math.min(3, Runtime.getRuntime().availableProcessors());
 
     @Test
     void aChangeOfVotersIsRevertedTogetherWithTheStage(Kubernetes kubernetes, Release release) {
