@@ -40,21 +40,14 @@ final class Statuses {
     }
 
     static RingRiftClusterStatus report(RingRiftCluster cluster, ClusterObservation seen, Instant now, Decision rest) {
-        return StatusReport.of(new Facts(
-                cluster,
-                seen,
-                rest,
-                RolloutRecord.write(rest, null, NOW),
-                "agent:1",
-                List.of(),
-                List.of(),
-                RollProgress.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                now));
+        return StatusReport.of(facts(cluster, seen, rest, now));
     }
 
     static Facts facts(RingRiftCluster cluster, ClusterObservation seen, Decision decision) {
+        return facts(cluster, seen, decision, NOW);
+    }
+
+    private static Facts facts(RingRiftCluster cluster, ClusterObservation seen, Decision decision, Instant now) {
         return new Facts(
                 cluster,
                 seen,
@@ -66,7 +59,7 @@ final class Statuses {
                 RollProgress.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                NOW);
+                now);
     }
 
     /** Nothing is under way. */
